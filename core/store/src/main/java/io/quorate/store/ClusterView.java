@@ -18,7 +18,7 @@ public interface ClusterView {
   /// The members, protocols and options that the cluster should have.
   ClusterPlan plan();
 
-  /// Users and roles.
+  /// Returns the access policy, which holds the users and roles.
   Policy policy();
 
   long featureLevel();

@@ -5,11 +5,11 @@ import io.quorate.store.etcd.request.Outcome;
 
 /// Observes the commands that a store applies. All calls come from the store's loop.
 public interface CommandObserver {
-  /// The store is about to apply a command, which may be invalid.
+  /// Called before the store applies a command, which may be invalid.
   void onCommandStart(Bytes command);
 
   void onCommandEnd(Outcome outcome);
 
-  /// The store is deleted. No command follows.
+  /// Called when the store is deleted. No command follows.
   void onDelete();
 }

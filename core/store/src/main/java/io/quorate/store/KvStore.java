@@ -93,7 +93,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
       StorePorts ports, StoreLimits limits, DiskRoom disk, String directory) {
     var stored = ports.engines().open(directory);
     if (!Meta.isClaimed(stored)) {
-      // Only the worker writes, because a write may have to wait for the disk.
+      // A new engine is claimed on the storage worker. Only that worker writes, because a write may
+      // have to wait for the disk.
       ports.storage().run(() -> Meta.claim(stored), () -> {});
     }
     var engine = ValueLog.openUnclaimed(stored, limits.valueFiles().on(disk), ports.pointers());
@@ -101,7 +102,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
         ports, limits, disk, new SharedEngine(ports.engines(), ports.storage(), directory, engine));
   }
 
-  // The state machine
+  // The methods below implement the `StateMachine` that the replica drives.
 
   @Override
   public Durable durableState() {
@@ -128,6 +129,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return state.gate().isPreparing();
   }
 
+  /// Applies one command of the log, and returns its outcome.
+  ///
   /// @param command an encoded command; invalid bytes give a failure as outcome
   @Override
   public Outcome apply(Bytes command, boolean responseNeeded) {
@@ -208,8 +211,9 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     state.retire(false);
   }
 
-  /// A group with leases or unfinished transactions across groups may not sleep. Its leader has to
-  /// stay awake to expire the leases and to finish the transactions.
+  /// Whether the group may sleep. It may not while it has leases or unfinished transactions across
+  /// groups, because its leader has to stay awake to expire the leases and to finish the
+  /// transactions.
   @Override
   public boolean maySleep() {
     return leases().ttls().isEmpty() && transactions().isIdle();
@@ -246,14 +250,16 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return state.storage().featureLevel();
   }
 
-  // The parts of the present state. An image replaces them, so do not keep them.
+  // The methods below return parts of the current state. Do not keep the returned objects, because
+  // installing an image replaces them.
 
   /// The state of a subject, such as [Sessions]. Only commands may change it.
   public <S> S subject(Class<S> type) {
     return state.context().get(type);
   }
 
-  /// Sets the observer to which a subject reports its changes. It stays when the state is replaced.
+  /// Sets the observer to which a subject reports its changes. The observer stays registered when
+  /// an image replaces the state.
   public <T> void observe(Class<T> type, T observer) {
     observers.put(type, observer);
   }
@@ -343,7 +349,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return state.storage().disk();
   }
 
-  // The store as a whole
+  // The methods below concern the store as a whole.
 
   public StoreLimits limits() {
     return limits;
@@ -364,7 +370,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return purgedBefore + disk().purgedVersions();
   }
 
-  /// See [StoreDisk#defragment]. It fails if the store is deleted.
+  /// Defragments the store's files: see [StoreDisk#defragment]. The call fails if the store is
+  /// deleted.
   public void defragment(long maxBytes, Consumer<Optional<String>> done) {
     if (isDeleted) {
       done.accept(Optional.of(whyDeleted.text()));
@@ -389,8 +396,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     snapshot(cluster, Protection.NONE, UnaryOperator.identity(), then);
   }
 
-  /// Takes a snapshot whose revisions are changed by `raise`. They must not be lower than those of
-  /// the store.
+  /// Takes a snapshot, and maps the store's revisions to those of the snapshot with `raise`. The
+  /// resulting revisions must not be lower than those of the store.
   public void snapshot(
       long cluster,
       Protection protection,
@@ -407,8 +414,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     }
   }
 
-  /// Makes a second store with the present state, which no replica uses. The caller has to
-  /// [#delete] it. This store must not be deleted yet.
+  /// Creates a second store with a copy of the current state. No replica uses the copy, and the
+  /// caller has to [#delete] it. This store must not be deleted yet.
   ///
   /// @param directory a name that no store of this group has had
   /// @param then is called on the loop, unless the copy is abandoned
@@ -444,13 +451,13 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return state.storage().layers().spans().cachedBytes();
   }
 
-  /// See [Engines#admitsKey].
+  /// Whether a client may now put a key of the given length. See [Engines#admitsKey].
   public boolean admitsKey(int length) {
     return ports.engines().admitsKey(length, (_, _) -> true);
   }
 
-  /// Whether only a part of an entry is applied. Such a state must not be compared with another
-  /// replica.
+  /// Whether only a part of a log entry has been applied so far. In that case the state must not be
+  /// compared with that of another replica.
   public boolean isWithinEntry() {
     return state.storage().layers().flusher().isWithinEntry();
   }

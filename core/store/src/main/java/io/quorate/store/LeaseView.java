@@ -10,7 +10,7 @@ import io.quorate.store.etcd.lease.Leases;
 public interface LeaseView {
   Leases leases();
 
-  /// Checks who may renew a lease or use a session.
+  /// Returns the authorizer that checks who may renew a lease or use a session.
   CommandAuthorizer authorizer();
 
   long featureLevel();

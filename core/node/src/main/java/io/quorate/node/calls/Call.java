@@ -6,12 +6,12 @@ import java.util.List;
 /// One end of a call between two nodes. Its messages arrive in order and at most once. None is
 /// missing before the last one that arrives.
 public interface Call {
-  /// Takes the events of a call, never from within a method of [Call].
+  /// Receives the events of a call. Its methods are never invoked from within a method of [Call].
   interface Receiver {
     void onMessage(Bytes message);
 
-    /// The other end has closed the call, or the connection has broken or fallen silent. Any of the
-    /// sent messages may have arrived.
+    /// Called when the other end has closed the call, or the connection has broken or fallen
+    /// silent. Any of the sent messages may have arrived.
     void onClosed();
   }
 
@@ -20,16 +20,17 @@ public interface Call {
 
   /// Queues one message that consists of several parts, and does not copy large ones.
   ///
-  /// @param sent runs when the message no longer waits, even if it is dropped. It must not use the
-  ///   call
+  /// @param sent runs when the message leaves the queue, even if it is dropped. The callback must
+  ///   not use the call
   void send(List<Bytes> parts, Runnable sent);
 
-  /// The node at the other end.
+  /// Returns the id of the node at the other end of the call.
   long peer();
 
   /// Ends the call after the queued messages. The receiver gets no further event.
   void close();
 
-  /// The bytes that wait on the connection, for all its calls. The sender has to bound them.
+  /// Returns the number of bytes that are queued on the connection, for all its calls. The sender
+  /// is responsible for limiting this backlog.
   long backlogBytes();
 }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class CallChannel {
   static final int PIECE_BYTES = 64 << 10;
 
-  /// The maximum size of the unacknowledged pieces. Consensus messages share the link, and wait
-  /// behind no more than this.
+  /// The maximum total size of the unacknowledged pieces of a connection. Consensus messages share
+  /// the link, and never wait behind more call data than this.
   static final int WINDOW_BYTES = 1 << 20;
 
   /// The size that is counted for a piece or a queued message, in addition to its bytes.
@@ -35,16 +35,16 @@ final class CallChannel {
   /// one tick of the other end.
   private static final int TICKS_TO_REPEAT = 2;
 
-  /// A part of a message that waits.
+  /// A part of a message that is queued for sending.
   ///
-  /// @param sent runs after its last piece
+  /// @param sent runs after the last piece of this part has been sent
   private record Part(Bytes bytes, boolean endsMessage, Runnable sent) {}
 
   private final ConnectionId id;
   private final long peer;
   private final Consumer<Segment> out;
 
-  /// Takes the calls of the other end; null if this end is the caller.
+  /// Accepts the calls that the other end opens; null if this end is the caller.
   private final @Nullable Function<Call, Call.Receiver> acceptor;
 
   /// The open calls, by number.
@@ -53,7 +53,7 @@ final class CallChannel {
   private final SequencedSet<End> sending = new LinkedHashSet<>();
   private final ArrayDeque<Piece> unacknowledged = new ArrayDeque<>();
 
-  /// The pieces that have overtaken a missing one, by number.
+  /// The received pieces that arrived ahead of a missing piece, by piece number.
   private final Map<Long, Piece> early = new TreeMap<>();
 
   private long lastCall;
@@ -109,7 +109,7 @@ final class CallChannel {
     return call;
   }
 
-  /// Ends all calls.
+  /// Closes the channel and ends all its calls.
   void close() {
     if (!isClosed) {
       isClosed = true;
@@ -121,7 +121,8 @@ final class CallChannel {
     }
   }
 
-  /// Closes this end, and sends a reset that closes the other end unless it is lost.
+  /// Closes this end of the connection and sends a reset, which closes the other end unless the
+  /// reset is lost.
   void reset() {
     if (!isClosed) {
       send(new Segment.Reset());
@@ -129,6 +130,9 @@ final class CallChannel {
     }
   }
 
+  /// Advances the channel's timers by one tick. Sends an acknowledgement, or retransmits pieces
+  /// that have been unacknowledged for too long.
+  ///
   /// @param underWay the ticks that a piece and its acknowledgement may spend on the links
   void tick(long underWay) {
     silentTicks++;

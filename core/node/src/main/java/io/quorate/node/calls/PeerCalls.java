@@ -18,20 +18,21 @@ public final class PeerCalls {
   /// A connection breaks after this many election timeouts of silence.
   private static final int PATIENCE_TIMEOUTS = 2;
 
-  /// What the calls need from their node.
+  /// The services that [PeerCalls] needs from its node.
   public interface Links {
     Self.Timing timing();
 
     /// Runs an action on the loop after a delay.
     void after(long delayNanos, Runnable action);
 
-    /// Rises with each start of this node.
+    /// Returns the incarnation of this node, a number that rises with each start.
     long incarnation();
 
     /// The incarnation of another node; empty if it is down, or if its version takes no calls.
     OptionalLong incarnationOf(long node);
 
-    /// See [io.quorate.consensus.Links#underWayNanos].
+    /// Returns how long a message to a node and its answer may be in flight. See
+    /// [io.quorate.consensus.Links#underWayNanos].
     long underWayNanos(long node);
 
     /// Sends a segment, which may be lost, duplicated or reordered.
@@ -43,7 +44,7 @@ public final class PeerCalls {
   /// The connections that this node has opened, by the called node.
   private final Map<Long, CallChannel> outgoing = new TreeMap<>();
 
-  /// The last connection of each caller, even if it is closed.
+  /// The latest connection from each calling node, even if that connection is closed.
   private final Map<Long, CallChannel> incoming = new TreeMap<>();
 
   private @Nullable Function<Call, Call.Receiver> acceptor;
@@ -54,7 +55,8 @@ public final class PeerCalls {
     this.links = links;
   }
 
-  /// Sets who takes the calls of other nodes. Until then, their segments count as lost.
+  /// Sets the function that accepts calls from other nodes. Until it is set, the segments of those
+  /// calls are treated as lost.
   public void acceptWith(Function<Call, Call.Receiver> own) {
     acceptor = own;
   }
@@ -92,7 +94,8 @@ public final class PeerCalls {
     }
   }
 
-  /// Returns the newest connection of a caller, which a segment may open.
+  /// Returns the newest connection from a calling node. If the segment belongs to a newer
+  /// connection than the known one, that connection is opened first.
   private @Nullable CallChannel accept(long from, Segment segment) {
     var id = segment.connection();
     var last = incoming.get(from);
@@ -127,6 +130,7 @@ public final class PeerCalls {
     }
   }
 
+  /// Ticks each connection that is not idle, and resets those that have been silent for too long.
   /// Silence is counted in ticks instead of time, so that a node that was paused does not mistake
   /// its own pause for a failure of the others.
   private void tick() {

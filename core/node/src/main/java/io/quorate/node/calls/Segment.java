@@ -12,24 +12,29 @@ import io.quorate.base.WireWriter;
 /// @param received the number of pieces that the sender has received in order
 public record Segment(
     ConnectionId connection, boolean isFromCaller, long received, Content content) {
+  /// Identifies a connection between two nodes.
+  ///
   /// @param number higher than the numbers of all earlier connections of the calling node
   /// @param calleeIncarnation the incarnation of the called node for which the connection is meant
   public record ConnectionId(long number, long calleeIncarnation) {}
 
   public sealed interface Content {}
 
-  /// Only acknowledges, and shows that the sender is up.
+  /// A segment without data, which only acknowledges pieces and shows that the sender is up.
   public record Ack() implements Content {}
 
   /// The sender has closed the connection, or does not know it.
   public record Reset() implements Content {}
 
-  /// @param number its place among the pieces that this end has sent, from 0
+  /// A numbered piece of a call's data.
+  ///
+  /// @param number the position of the piece among those that this end of the connection has sent,
+  ///   from 0
   /// @param opensCall whether it is the caller's first piece of the call
   public record Piece(long number, long call, boolean opensCall, Ending ending, Bytes bytes)
       implements Content {}
 
-  /// What ends with a piece.
+  /// What a piece completes: nothing, a message, or the whole call.
   public enum Ending {
     NOTHING,
     MESSAGE,

@@ -18,10 +18,10 @@ import java.util.function.LongSupplier;
 /// the other node says that this node's data arrive there. So the backlog towards a failed node
 /// ends before an election timeout does. Idle links carry no probes.
 public final class Backlogs {
-  /// Links that carry this much within a tick are busy.
+  /// The links with a node count as busy if they carry this many bytes within one tick.
   private static final int BUSY_BYTES = 32 << 10;
 
-  /// The longest backlog, in election timeouts.
+  /// The upper limit of a reported backlog, in election timeouts.
   private static final int MAX_TIMEOUTS = 10;
 
   /// Sends a message to a node.
@@ -30,7 +30,7 @@ public final class Backlogs {
   }
 
   private static final class Link {
-    /// The traffic in this tick.
+    /// The bytes sent and received on the link during the current tick.
     long sentBytes;
 
     long receivedBytes;
@@ -50,6 +50,8 @@ public final class Backlogs {
   private final Sender sender;
   private final Map<Long, Link> links = new TreeMap<>();
 
+  /// Creates the tracker of backlogs.
+  ///
   /// @param tickNanos the time between two calls of [#tick], at most a quarter of an election
   ///   timeout
   public Backlogs(

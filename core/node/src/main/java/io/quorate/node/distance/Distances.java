@@ -16,7 +16,8 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The round trips between all nodes. Everything that depends on distance asks this table.
+/// The table of round-trip times between all pairs of nodes. Every decision that depends on
+/// distance uses this table.
 ///
 /// Each node measures its own row of the table. It sends the row to the others only while some node
 /// is far, or some link is late or missing, so a healthy cluster in one room sends no message for
@@ -26,8 +27,8 @@ public final class Distances implements Proximity {
   /// messages.
   private static final long FAR_NANOS = 2_000_000;
 
-  /// If the round trip is longer than this, a small request is sent without waiting for the answer
-  /// to the previous one.
+  /// If the round trip is longer than this threshold, a small request is sent without waiting for
+  /// the answer to the previous one.
   private static final long PIPELINED_NANOS = 1_000_000;
 
   /// The maximum number of small requests that are sent within one round trip. So the interval
@@ -38,7 +39,8 @@ public final class Distances implements Proximity {
   /// it.
   private static final long NOISE_NANOS = 20_000_000;
 
-  /// A row is sent this often, and is forgotten after four times as long.
+  /// The interval at which a node sends its row of round-trip times. A received row is forgotten
+  /// after four intervals.
   private static final long REPORT_NANOS = 2_000_000_000;
 
   private static final long VALID_NANOS = 4 * REPORT_NANOS;
@@ -51,10 +53,11 @@ public final class Distances implements Proximity {
   private final Map<Long, Row> rows = new TreeMap<>();
   private SortedMap<Long, Long> own = new TreeMap<>();
 
-  /// The nodes in the row that was sent last.
+  /// The nodes in the row of round-trip times that this node sent last.
   private Set<Long> reported = new TreeSet<>();
 
-  /// When the own row last had all nodes, or was first measured.
+  /// The last time at which this node's row had a round trip for every node, or else the time of
+  /// its first measurement.
   private long completeAt = Long.MIN_VALUE;
 
   /// The longest round trip in the table.
@@ -72,7 +75,8 @@ public final class Distances implements Proximity {
     return roundTrip > FAR_NANOS;
   }
 
-  /// Whether a leader or a call should move, because one round trip is clearly the longer one.
+  /// Whether `roundTrip` exceeds `than` by more than the tolerance, so that a leadership or a call
+  /// should move to the nearer node.
   public static boolean isMuchFarther(long roundTrip, long than) {
     return roundTrip > than + tolerance(than);
   }
@@ -81,17 +85,20 @@ public final class Distances implements Proximity {
     return roundTrip / 2 + NOISE_NANOS;
   }
 
-  /// When a small request may follow one that is still under way; `Long.MAX_VALUE` if it should
-  /// wait for the answer, and collect more work meanwhile.
+  /// Returns the earliest time at which a small request may be sent while the previous one is still
+  /// unanswered. Returns `Long.MAX_VALUE` if the request should wait for the answer, and collect
+  /// more work meanwhile.
   public static long followsAt(long lastSentAt, long roundTrip) {
     return roundTrip <= PIPELINED_NANOS
         ? Long.MAX_VALUE
         : lastSentAt + Math.max(PIPELINED_NANOS / 2, roundTrip / MAX_PER_ROUND_TRIP);
   }
 
-  /// Takes this node's present round trips, by node. A link that is down or unmeasured has 0.
+  /// Records this node's current round-trip times, by node. The time is 0 for a link that is down
+  /// or unmeasured.
   ///
-  /// @param isWanted whether the others need the row, even if it is not notable itself
+  /// @param isWanted whether the other nodes need these times, even if they show no far node or
+  ///   missing link
   public void onMeasured(long now, SortedMap<Long, Long> measured, boolean isWanted) {
     own = withoutMissing(measured);
     if (own.size() == measured.size() || completeAt == Long.MIN_VALUE) {
@@ -99,8 +106,8 @@ public final class Distances implements Proximity {
     }
     rows.values().removeIf(row -> now - row.heardAt > VALID_NANOS);
     longest = longestOf(own);
-    // A missing link is notable only after a while, because each link is missing for a moment after
-    // a start.
+    // A missing link is worth reporting only after a while, because each link is missing for a
+    // moment after a start.
     boolean isNotable = isWanted || isFar(longest) || now - completeAt > REPORT_NANOS;
     boolean isOutdated = now < reportAt + VALID_NANOS && !own.keySet().equals(reported);
     if ((isNotable && now >= reportAt) || isOutdated) {
@@ -109,7 +116,7 @@ public final class Distances implements Proximity {
     rows.values().forEach(row -> longest = Math.max(longest, longestOf(row.nanos)));
   }
 
-  /// Sends this node's row to the others.
+  /// Sends this node's row of round-trip times to the other nodes.
   public void report(long now) {
     reportAt = now + REPORT_NANOS;
     reported = own.keySet();
@@ -140,8 +147,9 @@ public final class Distances implements Proximity {
     return node == self.getAsLong() ? 0 : own.getOrDefault(node, longest);
   }
 
-  /// The shorter of the round trips that the two ends of a link have measured. So all nodes use the
-  /// same value, and no node hands a group to a node that would hand it back.
+  /// Returns the round trip between two nodes: the shorter of the times that the two ends of the
+  /// link have measured. All nodes thus use the same value, and no node hands a leadership to a
+  /// node that would hand it back.
   public long between(long one, long other) {
     if (one == other) {
       return 0;
@@ -162,7 +170,8 @@ public final class Distances implements Proximity {
     return node == self.getAsLong() ? own : row == null ? null : row.nanos;
   }
 
-  /// False if one of the two nodes has reported that it lacks its link to the other.
+  /// Whether two nodes are linked. They count as linked unless one of them has reported that it
+  /// lacks its link to the other.
   private boolean areLinked(long one, long other) {
     var row = rowOf(one);
     var reverse = rowOf(other);
@@ -174,20 +183,21 @@ public final class Distances implements Proximity {
     return row != null && row.containsKey(to);
   }
 
-  /// Whether this node lacks its link to a node, but reaches one that has reported such a link.
+  /// Whether this node has no link to `node`, but reaches a third node that has reported a link to
+  /// `node`.
   boolean isReachedOnlyByOthers(long node) {
     return node != self.getAsLong()
         && !own.containsKey(node)
         && own.keySet().stream().anyMatch(other -> hasReportedLink(other, node));
   }
 
-  /// How many voters a node can reach, including itself. If its row is unknown, it is assumed to
-  /// reach those that are up.
+  /// Returns how many voters a node can reach, including itself. If the node has not reported its
+  /// round trips, it is assumed to reach the voters that are up.
   public long reachOf(long node, Era era) {
     return reachOf(node, era.voters());
   }
 
-  /// The same for any members.
+  /// Returns how many of the given members a node can reach, including itself.
   public long reachOf(long node, List<ReplicaId> members) {
     return members.stream()
         .map(ReplicaId::node)
@@ -232,7 +242,8 @@ public final class Distances implements Proximity {
         .noneMatch(voter -> isMuchFarther(to(node), to(voter.node())));
   }
 
-  /// Whether a voter that is up is much nearer to a quorum than this one, and so a better leader.
+  /// Whether another voter that is up is much nearer to a quorum than `node`, and would therefore
+  /// be a better leader.
   public boolean isRemote(long node, Era era) {
     return hasRival(node, era, best -> isMuchFarther(toQuorum(node, era), best));
   }
@@ -244,7 +255,10 @@ public final class Distances implements Proximity {
     return !hasRival(node, era, best -> toQuorum(node, era) > best + tolerance(best) / 2);
   }
 
-  /// @param isBetter takes the round trip from another voter to a quorum
+  /// Whether a reachable voter would be a better leader than `node`, and reaches at least as many
+  /// voters.
+  ///
+  /// @param isBetter tests the round trip from that other voter to a quorum
   private boolean hasRival(long node, Era era, LongPredicate isBetter) {
     return hasFar()
         && era.voters().stream()
@@ -254,7 +268,8 @@ public final class Distances implements Proximity {
                     && reachOf(voter.node(), era) >= reachOf(node, era));
   }
 
-  /// The time of a write that arrives at a member, without disks and processing.
+  /// Estimates the latency of a write that a client sends to the node `origin`, without the time
+  /// for disks and processing.
   public long ofWrite(long origin, long leader, Era era) {
     long there = between(origin, leader);
     if (!era.hasVoterOn(origin)) {

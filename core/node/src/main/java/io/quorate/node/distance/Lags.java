@@ -10,16 +10,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// How much each node delays the writes that it leads, beyond its [distance][Distances].
+/// Tracks the *lag* of each node: how much it delays the writes that it leads, beyond the delay
+/// that its [distance][Distances] explains.
 ///
 /// Each node measures its loop, its flushes and its [links][LinkLag]. The nodes exchange these
 /// figures only while one of them has a notable delay. Then the healthy nodes report too, because a
 /// node without a report cannot be told from a dead one.
 public final class Lags {
-  /// A shorter delay is not worth a change of leader.
+  /// The smallest delay that is notable. A shorter delay is not worth a change of leader.
   static final long NOTABLE_NANOS = 25_000_000;
 
-  /// A node lags only if it takes this many times as long as another.
+  /// A node counts as lagging only if its lag is more than this many times the lag of another node.
   private static final int FACTOR = 4;
 
   /// The mean lateness of a loop above which its node counts as overloaded.
@@ -27,7 +28,8 @@ public final class Lags {
 
   private static final long REPORT_NANOS = 400_000_000;
 
-  /// The report of a node that has died expires before [SickNodes] would call the node slow.
+  /// How long a node's report of its delays stays valid. The time is short enough that the report
+  /// of a dead node expires before [SickNodes] would call the node slow.
   private static final long VALID_NANOS = 4_000_000_000L;
 
   private record Heard(GroupMessage.Delays delays, long at) {}
@@ -53,11 +55,13 @@ public final class Lags {
     return lag > NOTABLE_NANOS && lag > FACTOR * than;
   }
 
-  /// A flush of the journal has ended.
+  /// Records the duration of a journal flush that has just ended.
   public void onFlush(long now, long tookNanos) {
     flushes.add(now, tookNanos);
   }
 
+  /// Records a measurement of this node's delays, and reports it to the other nodes if that is due.
+  ///
   /// @param lateNanos how late the loop has run this measurement
   /// @param links the lag of this node's links, by node
   public void onMeasured(long now, long lateNanos, SortedMap<Long, Long> links) {
@@ -70,7 +74,7 @@ public final class Lags {
     }
   }
 
-  /// Sends this node's last measurement to the others.
+  /// Sends this node's last measurement of its delays to the other nodes.
   public void report(long now) {
     var own = reportOf(self.getAsLong());
     reportAt = now + REPORT_NANOS;
@@ -113,7 +117,7 @@ public final class Lags {
         - Quorum.of(era).decidedUpTo(voter -> -toAcknowledgement(node, voter.node()));
   }
 
-  /// The lag of a node as the leader of a majority of these nodes.
+  /// Returns the lag that `node` would have as a leader that needs a majority of `voters`.
   long toMajority(long node, List<Long> voters) {
     return reportOf(node).flushNanos()
         + voters.stream()

@@ -3,7 +3,7 @@ package io.quorate.node.distance;
 /// The *lag* of a link: how much longer than its idle round trip the recent pings have taken. One
 /// ping is under way at a time. A link that is down counts as a ping without an answer.
 public final class LinkLag {
-  /// The time between two pings.
+  /// The usual time between two pings.
   public static final long PING_NANOS = 1_000_000_000;
 
   /// The time between two pings while pings are late. It is short, so that the mean soon has enough
@@ -24,11 +24,13 @@ public final class LinkLag {
   private long waitingSince = NEVER;
   private long lateUntil = Long.MIN_VALUE;
 
-  /// A ping is sent, or the link is down.
+  /// Starts waiting for an answer. Called when a ping is sent or the link is down.
   public void await(long now) {
     waitingSince = Math.min(waitingSince, now);
   }
 
+  /// Records the answer to a ping.
+  ///
   /// @param roundTripNanos the round trip of the idle link
   public void onAnswer(long now, long roundTripNanos) {
     long excess = now - waitingSince - roundTripNanos;
@@ -39,14 +41,14 @@ public final class LinkLag {
     }
   }
 
-  /// Varies the time between two pings around the usual one. Evenly spaced pings could all coincide
-  /// with the moments in which a node with a CPU limit runs.
+  /// Returns the time until the next ping, varied around the usual interval. Evenly spaced pings
+  /// could all coincide with the moments in which a node with a CPU limit runs.
   public long vary(long usualNanos) {
     phase = (phase + GOLDEN_FRACTION) % 1;
     return (long) (usualNanos * (0.75 + phase / 2));
   }
 
-  /// Whether a recent ping was late.
+  /// Whether pings should be sent more often, because a recent ping was late.
   public boolean wantsFastPings(long now) {
     return now < lateUntil;
   }

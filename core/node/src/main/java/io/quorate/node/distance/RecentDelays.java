@@ -11,7 +11,7 @@ final class RecentDelays {
   private static final int SLOTS = 20;
   private static final long SLOT_NANOS = WINDOW_NANOS / SLOTS;
 
-  /// The number of the quarter that each slot holds.
+  /// For each slot, the number of the quarter second whose delays it holds.
   private final long[] quarters = new long[SLOTS];
 
   private final long[] sums = new long[SLOTS];

@@ -35,13 +35,14 @@ public final class SickNodes {
       this.text = text;
     }
 
-    /// Its name in metrics.
+    /// Returns the name of this cause as a label in metrics.
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /// For how many election timeouts a symptom must last. Each timeout counts as at least a second.
+  /// How long a node must lag, or lack a link, before it counts as sick, in election timeouts. Each
+  /// timeout counts as at least a second.
   private static final int SLOW_TIMEOUTS = 5;
 
   private static final int MISSING_TIMEOUTS = 3;
@@ -50,8 +51,8 @@ public final class SickNodes {
   /// reports about it, so its lag seems to disappear for moments.
   private static final long GAP_NANOS = 1_500_000_000;
 
-  /// The first and the longest time for which a node still counts as lately slow after it has
-  /// recovered. The time doubles with each relapse.
+  /// The initial and the maximum time for which a node that has recovered still counts as recently
+  /// slow. The time doubles with each relapse.
   private static final long FIRST_PAUSE_NANOS = 60_000_000_000L;
 
   private static final long LAST_PAUSE_NANOS = 30 * FIRST_PAUSE_NANOS;
@@ -63,7 +64,7 @@ public final class SickNodes {
     long laggingSince = NEVER;
     long laggedAt = Long.MIN_VALUE;
 
-    /// Null unless the node is slow.
+    /// Why the node is slow; null if it is not slow.
     @Nullable Cause cause;
 
     /// When the node was last slow, and how often it has been so in a row.
@@ -85,7 +86,8 @@ public final class SickNodes {
   private final Consumer<String> log;
   private final Map<Long, Patient> patients = new TreeMap<>();
 
-  /// The nodes that others reach and this node does not, and since when there are any.
+  /// The nodes that this node cannot reach although other nodes can, and the time since which this
+  /// list has not been empty.
   private List<Long> missing = List.of();
 
   private long missingSince = NEVER;
@@ -97,6 +99,8 @@ public final class SickNodes {
 
   private long movedAt;
 
+  /// Creates the detector of sick nodes.
+  ///
   /// @param isCut whether a third node has confirmed that the link to a node is cut
   public SickNodes(
       LongSupplier self,
@@ -115,6 +119,8 @@ public final class SickNodes {
     this.log = log;
   }
 
+  /// Decides again which nodes are sick, from their latest reports.
+  ///
   /// @param voters the nodes that may lead
   public void judge(long now, Set<Long> nodes, List<Long> voters) {
     patients.keySet().retainAll(nodes);
@@ -192,7 +198,8 @@ public final class SickNodes {
     return own().cause != null;
   }
 
-  /// Whether this node is half connected.
+  /// Whether this node is half connected, which means that it lacks a link to a node that other
+  /// nodes reach.
   public boolean isHalfConnected() {
     return isHalfConnected;
   }
@@ -202,13 +209,13 @@ public final class SickNodes {
     return isSlow() || isHalfConnected;
   }
 
-  /// Whether this node is sick for a cause.
+  /// Whether this node is sick for the given cause.
   public boolean has(Cause cause) {
     return cause == Cause.MISSING_LINK ? isHalfConnected : own().cause == cause;
   }
 
-  /// Since when this node has shown symptoms, even if they are too recent to count;
-  /// `Long.MAX_VALUE` if it shows none.
+  /// Returns the time since which this node has lagged or lacked a link, even if that is too recent
+  /// for it to count as sick; `Long.MAX_VALUE` if it has neither symptom.
   public long symptomsSince() {
     return Math.min(own().laggingSince, missingSince);
   }
@@ -226,8 +233,8 @@ public final class SickNodes {
     return patient != null && patient.wasSlowWithin(now, pauseAfter(patient.bouts));
   }
 
-  /// Whether a node has lately become slow just after another one recovered. Then the load probably
-  /// makes each leader slow, and a further move would not help.
+  /// Whether a node has lately become slow just after another one recovered. In that case the load
+  /// probably makes any leader slow, and moving the leadership again would not help.
   public boolean doesLoadSlowEachLeader(long now) {
     return moves > 0 && now - movedAt < pauseAfter(moves);
   }

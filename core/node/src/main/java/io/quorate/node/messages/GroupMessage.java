@@ -21,14 +21,15 @@ import java.util.TreeSet;
 /// Messages between nodes about a group of which both have a replica: proposals, read barriers and
 /// lease requests on their way to the leader, and requests about leaders.
 public sealed interface GroupMessage {
-  /// Concerns the whole node, and only travels in the group `default`.
+  /// A message that concerns the whole node rather than one group. It travels only in the group
+  /// `default`.
   sealed interface OfNode extends GroupMessage {}
 
   /// Asks the leader to order a batch. The batch may be sent again under the same id, and takes
   /// effect once.
   record Forward(Payload.Batch batch) implements GroupMessage {}
 
-  /// The batch was not ordered.
+  /// Tells the sender of a forwarded batch that the batch was not added to the log, and why.
   record ForwardRefused(BatchId id, Refusal why) implements GroupMessage {}
 
   /// Asks the leader for a read index.
@@ -40,7 +41,7 @@ public sealed interface GroupMessage {
 
   record BarrierLost(long number) implements GroupMessage {}
 
-  /// Asks the lessor about a lease.
+  /// Asks the lessor, the node that tracks the expiry of leases, about a lease.
   ///
   /// @param number echoed by the answer
   /// @param renew whether the lease's whole TTL begins again
@@ -50,11 +51,11 @@ public sealed interface GroupMessage {
 
   record LessorAnswer(long number, LeaseState state) implements GroupMessage {}
 
-  /// The receiver is not the lessor, or not yet.
+  /// Answers a request about a lease: the node that was asked is not the lessor, or not yet.
   record NoLessor(long number) implements GroupMessage {}
 
-  /// For this time, no node hands a leadership over just to balance the leaders. Sent in the group
-  /// `default`, for all groups.
+  /// Asks all nodes not to hand over any leadership merely to balance the leaders, for the given
+  /// time. Sent in the group `default`, for all groups.
   record KeepLeaders(long nanos) implements GroupMessage {}
 
   /// Wakes the receiver's replica. In the group `default`, it is the heartbeat of a node: see
@@ -68,7 +69,7 @@ public sealed interface GroupMessage {
 
   record Report(long number, NodeReport report) implements OfQuestions {}
 
-  /// Asks the leader to hand over to the voter on a node.
+  /// Asks the leader to transfer its leadership to the voter on the given node.
   record AskTransfer(long node) implements GroupMessage {}
 
   /// Asks a node how much its replicas have applied. Sent in the group `default`.
@@ -83,7 +84,9 @@ public sealed interface GroupMessage {
   /// @param number echoed by the answer
   record AskActivity(long number) implements OfQuestions {}
 
-  /// @param report in a format of the services
+  /// The answer to [AskActivity].
+  ///
+  /// @param report the node's resources and recent requests, in a format that the services define
   record Activity(long number, Bytes report) implements OfQuestions {}
 
   /// How many groups the sender leads, and their load. Sent in the group `default`.
@@ -105,28 +108,30 @@ public sealed interface GroupMessage {
     public static final DiskState SOUND = new DiskState(false, 0, 0, false);
   }
 
-  /// The sender's verdicts on the groups that it leads: see `FullDisks`. Sent in the group
-  /// `default`.
+  /// The sender's decisions about full disks in the groups that it leads: see `FullDisks`. Sent in
+  /// the group `default`.
   ///
-  /// @param full the nodes that it has counted as full
+  /// @param full the nodes whose disks the sender has counted as full
   /// @param sparing the groups that continue without these nodes, by number, each with its size
   /// @param refusing the numbers of the groups that must not grow
   record Verdicts(
       SortedSet<Long> full, SortedMap<Integer, Long> sparing, SortedSet<Integer> refusing)
       implements OfNode {}
 
-  /// Asks the leader to take the sender out of the group, because its disk cannot hold an image
-  /// beside its present state. The plan then adds it again, empty.
+  /// Asks the leader to remove the sender from the group, because the sender's disk cannot hold an
+  /// image beside its present state. The membership plan then adds the sender again, with an empty
+  /// replica.
   record AskRejoin() implements GroupMessage {}
 
-  /// The sender's disk has no room for the image that its replica needs. It is repeated.
+  /// Reports that the sender's disk has no room for the image that its replica needs. The message
+  /// is sent repeatedly.
   record LacksRoom() implements GroupMessage {}
 
-  /// The group's replicated state has reached its part of the sender's memory. It is repeated, and
-  /// needs the level `REVISION_FLOOR`.
+  /// Reports that the group's replicated state has used up its share of the sender's memory. The
+  /// message is sent repeatedly, and needs the feature level `REVISION_FLOOR`.
   record LacksMemory() implements GroupMessage {}
 
-  /// Asks the leader to announce each decision at once, up to an index.
+  /// Asks the leader to announce each newly decided entry at once, up to the log index `upTo`.
   record Awaiting(long upTo) implements GroupMessage {}
 
   /// Messages for `PeerLinks`. Sent in the group `default`.
@@ -140,11 +145,12 @@ public sealed interface GroupMessage {
 
   record ProbeReturned(long sentAt) implements OfLinks {}
 
-  /// A follower has found the host of its leader silent: see `CutLinks`. It needs the level
-  /// `REVISION_FLOOR`.
+  /// Reports that a follower has found the host of its leader silent: see `CutLinks`. The message
+  /// needs the feature level `REVISION_FLOOR`.
   record CutOff(long follower, long leader) implements OfLinks {}
 
-  /// The sender's row of the `Distances`, by node.
+  /// The sender's round-trip times to the other nodes, by node. They form its row of the table in
+  /// `Distances`.
   record RoundTrips(SortedMap<Long, Long> nanos) implements OfLinks {}
 
   /// The sender's recent delays: see `Lags`.
@@ -160,12 +166,14 @@ public sealed interface GroupMessage {
 
   record NotOrdered(BatchId id) implements GroupMessage {}
 
-  /// A reading node that is far from the leader asks a voter for its term. The leader also answers
-  /// with a read index: see `ReadRoute`.
+  /// Asks a voter for its term, on behalf of a reading node that is far from the leader. If the
+  /// voter is the leader, it also answers with a read index: see `ReadRoute`.
   ///
   /// @param number echoed by the answer
   record AskTerm(long number) implements GroupMessage {}
 
+  /// A voter's answer to [AskTerm].
+  ///
   /// @param term see [Standing#term]
   /// @param readIndex see [Standing#readIndex]
   record Term(long number, long era, long term, long readIndex) implements GroupMessage {}
@@ -419,6 +427,6 @@ public sealed interface GroupMessage {
     void send(ReplicaId to, GroupMessage message);
   }
 
-  /// A question to a member, or its answer.
+  /// A message that asks a member about its state, or that answers such a question.
   sealed interface OfQuestions extends GroupMessage {}
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param refusal why the caller may not renew the lease; null if it may
 public record LeaseState(long ttlSeconds, long remainingNanos, @Nullable Refusal refusal) {
   public enum Refusal {
-    /// The caller was checked against an older policy.
+    /// The caller's rights were checked against an access policy that has changed since.
     POLICY_CHANGED,
     PERMISSION_DENIED
   }

@@ -27,7 +27,7 @@ public record NodeReport(
     @Nullable Space space,
     boolean isStopping,
     List<Long> missingLinks) {
-  /// Stands for the report of a node that is up, but cannot be asked.
+  /// A placeholder for the report of a node that is up, but cannot be asked.
   public static final NodeReport NONE = new NodeReport(0, 0, 0, null, false, List.of());
 
   private static final Codec<List<Long>> NODES =

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
   private final Set<Long> welcomedBy = new TreeSet<>();
 
-  /// Nodes that knew another disk of this node before.
+  /// The nodes that knew this node with a different disk before they welcomed it.
   private final Set<Long> knewOtherDisk = new TreeSet<>();
 
   private final Set<Long> unreachable = new TreeSet<>();
@@ -20,8 +20,10 @@ public final class Admission {
   /// The cause of each refusal in `refusedBy` that has named one, by node.
   private final Map<Long, Hello.Answer.Cause> excludedBy = new TreeMap<>();
 
+  /// Records that the node `by` has welcomed this node.
+  ///
   /// @param replaces whether that node knew another disk of this node before
-  /// @return whether it had not welcomed this node before, or had refused it since
+  /// @return whether that node had not welcomed this node before, or had refused it since
   boolean onWelcome(long by, boolean replaces) {
     if (replaces) {
       knewOtherDisk.add(by);
@@ -32,8 +34,8 @@ public final class Admission {
     return wasRefused || isFirst;
   }
 
-  /// A node refuses this one. An earlier welcome stays valid: that node has journaled this node's
-  /// disk id.
+  /// Records that another node refuses this node. An earlier welcome from that node stays valid,
+  /// because it has journaled this node's disk id.
   void onRefusal(long by, String reason) {
     refusedBy.put(by, reason);
   }
@@ -47,7 +49,7 @@ public final class Admission {
     }
   }
 
-  /// The reason of a refusal with this cause that is still valid; null if there is none.
+  /// Returns the reason of a current refusal that has the given cause; null if there is none.
   public @Nullable String exclusion(Hello.Answer.Cause cause) {
     for (var each : excludedBy.entrySet()) {
       if (each.getValue() == cause) {
@@ -62,12 +64,14 @@ public final class Admission {
     return !excludedBy.isEmpty();
   }
 
-  /// The reason of one of these refusals; null unless [#isExcluded].
+  /// Returns the reason for which one of the nodes of a running cluster excludes this node; null
+  /// unless [#isExcluded].
   public @Nullable String firstExclusion() {
     return excludedBy.keySet().stream().findFirst().map(refusedBy::get).orElse(null);
   }
 
-  /// A node is removed, so its refusal no longer matters.
+  /// Forgets the refusal of a node that has been removed from the cluster, because it no longer
+  /// matters.
   public void forget(long node) {
     refusedBy.remove(node);
     excludedBy.remove(node);
@@ -78,7 +82,7 @@ public final class Admission {
     return refusedBy;
   }
 
-  /// A node's address refuses connections.
+  /// Records that a node's address refuses connections.
   public void onUnreachable(long node) {
     unreachable.add(node);
   }
@@ -88,8 +92,8 @@ public final class Admission {
     return welcomedBy.contains(node) || refusedBy.containsKey(node) || unreachable.contains(node);
   }
 
-  /// Whether these nodes admit this one. Either more than half of them have welcomed it and knew no
-  /// other disk of it, or all of them have welcomed it.
+  /// Whether the nodes in `others` admit this node. They do if more than half of them have welcomed
+  /// it and knew no other disk of it, or if all of them have welcomed it.
   public boolean isAdmittedBy(Set<Long> others) {
     long first =
         others.stream()

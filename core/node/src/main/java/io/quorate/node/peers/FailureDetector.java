@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
-/// Finds the nodes that are down, for the groups that sleep. Nodes with such groups send heartbeats
-/// to each other, and any other message counts as well.
+/// Finds the nodes that are down, on behalf of sleeping groups. Nodes that have sleeping groups
+/// send heartbeats to each other, and any other message counts as a heartbeat too.
 ///
 /// Silence is counted in ticks instead of time. So a node that was paused does not mistake its own
 /// pause for a failure of the others.
 public final class FailureDetector {
-  /// Takes the changes.
+  /// Is notified when a node goes down or comes back up.
   public interface Listener {
     void onChange(long node, boolean isDown);
   }
@@ -28,6 +28,8 @@ public final class FailureDetector {
   private final LongUnaryOperator extraNanos;
   private final Listener listener;
 
+  /// Creates a detector that watches no node yet.
+  ///
   /// @param extraNanos how long a node may be silent beyond the election timeout
   public FailureDetector(Self.Timing timing, LongUnaryOperator extraNanos, Listener listener) {
     this.extraNanos = extraNanos;
@@ -69,7 +71,8 @@ public final class FailureDetector {
     }
   }
 
-  /// A node has opened a link. It may have nothing to send for a long time.
+  /// Records that a node has opened a link to this node. That makes the node reachable without a
+  /// first message, because it may have nothing to send for a long time.
   public void onLinkFrom(long node) {
     var peer = peers.get(node);
     if (peer != null) {
@@ -86,7 +89,7 @@ public final class FailureDetector {
     }
   }
 
-  /// See [io.quorate.replica.ports.Liveness#isDown].
+  /// Whether a node counts as down. See [io.quorate.replica.ports.Liveness#isDown].
   public boolean isDown(long node) {
     var peer = peers.get(node);
     return peer != null && peer.isDown;
@@ -98,7 +101,8 @@ public final class FailureDetector {
     return peer != null && peer.isDown ? peer.silentTicks * intervalNanos() : 0;
   }
 
-  /// See [io.quorate.replica.ports.Liveness#isReachable].
+  /// Whether a node has a link to this node and is not down. See
+  /// [io.quorate.replica.ports.Liveness#isReachable].
   public boolean isReachable(long node) {
     var peer = peers.get(node);
     return peer != null && peer.isLinked && !peer.isDown;

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// cluster. That cluster's id need not be the one that follows from the flags, because the cluster
 /// may have been forced or restored, or the node may have moved.
 public final class FoundingGuard {
-  /// This empty file says that the node has founded a cluster where another one expects a member.
-  /// It keeps the node out of service, also after a restart.
+  /// The name of an empty marker file, which says that this node has founded a cluster at an
+  /// address where another cluster expects a member. The file keeps the node out of service, also
+  /// after a restart.
   public static final String FILE = "contested";
 
   /// How long after its founding a cluster of several nodes can be contested by a hello from
@@ -35,7 +36,8 @@ public final class FoundingGuard {
   private @Nullable String sign;
   private @Nullable String disownedReason;
 
-  /// Whether a node of this node's own cluster had begun when it welcomed this one.
+  /// Whether this node is a late founder: another node of its own cluster had already begun its
+  /// first era when it welcomed this node.
   private boolean isLate;
 
   /// When the node began its first era; null if that was before the last restart, or has not
@@ -58,13 +60,14 @@ public final class FoundingGuard {
     }
   }
 
-  /// Why this empty node must not found a cluster, and what to do; null if no hello forbids it.
+  /// Returns a message that says why this empty node must not found a cluster, and what the
+  /// operator should do; null if no hello from another node forbids the founding.
   public @Nullable String sign() {
     return isLate ? null : sign;
   }
 
-  /// Why a cluster runs with another data directory in this node's place; null if no hello has
-  /// shown that.
+  /// Returns a message that explains that a running cluster has another data directory in this
+  /// node's place; null if no hello from another node has shown that.
   public @Nullable String disownedReason() {
     return disownedReason;
   }
@@ -77,7 +80,7 @@ public final class FoundingGuard {
     foundedAt = clock.getAsLong();
   }
 
-  /// Takes note of a hello.
+  /// Examines a hello for signs that a running cluster expects a member at this node's address.
   ///
   /// @param own the data directory of this node
   /// @return whether the sender's cluster expects another node here, which this one may become
@@ -133,8 +136,8 @@ public final class FoundingGuard {
   }
 
   /// Whether a hello contests the cluster that this node has just founded. A cluster that was
-  /// founded before the last restart may have served for a long time, so no other cluster can stop
-  /// it.
+  /// founded before the last restart may have served for a long time, so no hello from another
+  /// cluster can contest it.
   private boolean contests(Hello hello) {
     boolean isNew =
         foundedAt != null && (isAlone() || clock.getAsLong() - foundedAt < CONTESTABLE_NANOS);

@@ -28,15 +28,17 @@ import org.jspecify.annotations.Nullable;
 public final class Handshake {
   private static final int MAX_LOGGED = 64;
 
-  /// The state of this node.
+  /// The state of this node, as far as the handshake needs it.
   public interface NodeState {
-    /// The era that the group `default` is in here, or will begin with.
+    /// Returns the era that the group `default` is in on this node, or the era with which it will
+    /// begin.
     Era era();
 
     /// Whether the group `default` has begun here, before or after the last restart.
     boolean hasBegun();
 
-    /// Whether the node has its ids from its flags.
+    /// Whether this node is a founder of the cluster, which takes its ids from its command-line
+    /// flags.
     boolean isFounder();
 
     /// Whether the node was started to join, and has not joined yet.
@@ -47,18 +49,20 @@ public final class Handshake {
 
     KnownGroups knownGroups();
 
-    /// Takes what another node of the cluster knows, before the link to it is used.
+    /// Takes over what another node of the cluster knows about the groups. Called before the link
+    /// to that node is used.
     void learn(KnownGroups groups);
 
     Join.Answer onJoin(Join join);
 
-    /// See [FoundingGuard#isExpectedElsewhere].
+    /// Whether the cluster of a hello's sender expects another node at this address. See
+    /// [FoundingGuard#isExpectedElsewhere].
     boolean isExpectedElsewhere(Hello hello);
 
-    /// Another node has welcomed this one.
+    /// Called when another node has welcomed this node.
     void onWelcome(Hello hello);
 
-    /// The advice for the operator of a member that has lost its data.
+    /// Returns the advice for an operator on how to replace a member that has lost its data.
     String replacementOf(String member);
   }
 
@@ -83,6 +87,8 @@ public final class Handshake {
 
   private @Nullable String outdatedReason;
 
+  /// Creates the handshake of a node.
+  ///
   /// @param version the software version, which is only shown to people
   public Handshake(
       NodeState node,
@@ -101,7 +107,8 @@ public final class Handshake {
     this.log = log;
   }
 
-  /// Why another node says that this data directory is an older copy; null if none does.
+  /// Returns the reason why another node considers this node's data directory an outdated copy;
+  /// null if no node does.
   public @Nullable String outdatedReason() {
     return outdatedReason;
   }
@@ -144,7 +151,7 @@ public final class Handshake {
             peers.ownUrls(), node.hasBegun(), peers.boundDisk(to), node.knownGroups()));
   }
 
-  // Hellos from other nodes
+  // The methods below answer the hellos that other nodes send.
 
   void onHello(Bytes bytes, Network.Greeting greeting) {
     try {
@@ -191,7 +198,9 @@ public final class Handshake {
     onDurable(disks.durable());
   }
 
-  /// @return the journal frame that holds the node's disk and its latest start
+  /// Records what a hello says about its sender.
+  ///
+  /// @return the journal frame that holds the sender's disk id and its latest start
   private long learn(Hello hello) {
     hellos.put(hello.from(), hello);
     peers.onHello(hello.from(), hello.peerUrls());
@@ -199,7 +208,7 @@ public final class Handshake {
     return disks.learn(hello);
   }
 
-  /// Journal frames up to this one are durable. Sends the welcomes that waited for them.
+  /// Sends the welcomes that were waiting for the journal to become durable up to `frame`.
   public void onDurable(long frame) {
     while (!pendingWelcomes.isEmpty() && pendingWelcomes.getFirst().frame <= frame) {
       var next = pendingWelcomes.removeFirst();
@@ -207,7 +216,8 @@ public final class Handshake {
     }
   }
 
-  /// The refusal of a hello, which is logged; null if the sender is welcome.
+  /// Returns and logs the refusal with which a hello must be answered; null if the sender is
+  /// welcome.
   private Hello.@Nullable Answer objection(Hello hello) {
     if (isWaitingFor(hello)) {
       return new Exclusion(
@@ -219,7 +229,8 @@ public final class Handshake {
       objection = objectionToIds(hello);
     }
     if (objection == null) {
-      objection = objectionToData(hello); // a wiped node has lost its settings, too
+      // checked before the settings, which a wiped node has lost too
+      objection = objectionToData(hello);
     }
     if (objection == null) {
       objection = objectionToSettings(hello);
@@ -233,7 +244,8 @@ public final class Handshake {
     return objection;
   }
 
-  /// Whether a running cluster expects another node here, which this one may become.
+  /// Whether a running cluster expects another node at this address, and this node may still become
+  /// that node by joining.
   private boolean isWaitingFor(Hello hello) {
     if (node.isWithoutIds()) {
       if (hello.hasBegun()) {
@@ -314,10 +326,10 @@ public final class Handshake {
                 .formatted(hello.from(), peers.self(), missing, cure(hello.from())));
   }
 
-  /// The data directory that belongs to the sender's id, if the sender has a different one;
-  /// otherwise null. A founder also goes by the disk with which it first met the sender. A node
-  /// that joined later trusts only the directory of nodes, because it may have first met a founder
-  /// after that founder's disk was wiped.
+  /// Returns the id of the data directory that belongs to the sender's node id, if the sender
+  /// presents a different one; otherwise null. A founder also relies on the disk id that the sender
+  /// had when they first met. A node that joined later trusts only the directory of nodes, because
+  /// it may have first met a founder after that founder's disk was wiped.
   private @Nullable DiskId otherDisk(Hello hello) {
     var bound = peers.boundDisk(hello.from());
     if (bound != null && !bound.equals(hello.disk())) {
@@ -341,8 +353,10 @@ public final class Handshake {
     }
   }
 
-  // Answers from other nodes
+  // The methods below handle the answers of other nodes to this node's hellos.
 
+  /// Handles another node's answer to this node's hello.
+  ///
   /// @return whether the link may be used
   boolean onAnswer(long from, Bytes bytes) {
     try {
@@ -366,7 +380,8 @@ public final class Handshake {
         }
       }
     } catch (OldPeerException e) {
-      admission.onRefusal(from, e.getMessage()); // so that the status of this node shows it
+      // recorded so that this node's status shows the outdated peer
+      admission.onRefusal(from, e.getMessage());
       logOnce("refused a peer: " + e.getMessage());
     } catch (MalformedException e) {
       logOnce("node %x sent an invalid answer: %s".formatted(from, e.getMessage()));

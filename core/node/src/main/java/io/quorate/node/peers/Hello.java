@@ -47,19 +47,21 @@ public record Hello(
   ///   receiver's id; null if none
   record Situation(
       List<String> peerUrls, boolean hasBegun, @Nullable DiskId receiverDisk, KnownGroups groups) {
-    /// The situation of a sender that reports none. Versions before 0.3.0 do not say whether they
-    /// have data, so [FoundingGuard] must assume that they do.
+    /// The placeholder for a hello that reports no [Situation]. Versions before 0.3.0 do not say
+    /// whether they have data, so [FoundingGuard] must assume that they do.
     static final Situation UNTOLD = new Situation(List.of(), true, null, KnownGroups.NONE);
   }
 
-  /// The text with which the agreement begins once a group is past its first era.
+  /// The prefix of a hello's `agreement`, in place of the protocol and options, once the group is
+  /// past its first era.
   private static final String CHANGED = "a changed protocol";
 
   private static final String ORIGIN = " from snapshot ";
 
   private static final int MAGIC = 0x51_48_49_21;
 
-  /// Incremented when nodes with different numbers could no longer communicate.
+  /// The version of the protocol between nodes. It is incremented only for a change after which old
+  /// and new nodes can no longer communicate.
   private static final int PROTOCOL = 1;
 
   static final Codec<Hello> CODEC =
@@ -118,7 +120,7 @@ public record Hello(
           var starts = isEmpty ? List.<StartHistory.Start>of() : StartHistory.Start.LIST.read(rest);
           boolean replaces = !isEmpty && rest.bool();
           if (!isOld || rest.remaining() > 0) {
-            rest.u8(); // see KINDS
+            rest.u8(); // skips the sender's highest message kind; see KINDS
           }
           var situation =
               isOld && rest.remaining() == 0
@@ -166,13 +168,14 @@ public record Hello(
     return situation.groups();
   }
 
-  /// The sender's latest starts.
+  /// Returns the history of the sender's latest process starts.
   StartHistory history() {
     return new StartHistory(incarnation, starts);
   }
 
-  /// The agreement that a node in an era names in its hellos. Protocol and options must match only
-  /// in the first era, which each founder takes from its own flags. Later eras come from the log.
+  /// Returns the `agreement` text (protocol, options and origin) that a node in the given era puts
+  /// in its hellos. Protocol and options must match only in the first era, which each founder takes
+  /// from its own flags. Later eras come from the log.
   static String agreementOf(Era era) {
     return era.number() == 1 ? era.agreement() : CHANGED + originOf(era.agreement());
   }
@@ -189,18 +192,22 @@ public record Hello(
 
   /// The answer to a hello.
   public sealed interface Answer {
-    /// The node is admitted, and its disk id is durable in the sender's journal.
+    /// The answer that admits the connecting node. That node's disk id is durable in the journal of
+    /// the answering node.
     record Welcome(Hello hello) implements Answer {}
 
+    /// The answer that refuses the connecting node.
+    ///
     /// @param reason a sentence for the operator of the refused node
     record Refusal(String reason) implements Answer {}
 
-    /// The node's data directory is an older copy, so it must not take part.
+    /// The answer that the connecting node's data directory is an outdated copy, so that the node
+    /// must not take part in the cluster.
     ///
     /// @param reason a sentence for the operator of the refused node
     record Outdated(String reason) implements Answer {}
 
-    /// A refusal on which the node acts.
+    /// A refusal with a machine-readable cause, on which the refused node acts.
     ///
     /// @param reason a sentence for the operator of the refused node
     record Exclusion(Cause cause, String reason) implements Answer {}
@@ -208,18 +215,19 @@ public record Hello(
     /// The cause of an exclusion. The names of the constants are sent between nodes, so they must
     /// never change.
     enum Cause {
-      /// The sender belongs to a running cluster with another id.
+      /// The refusing node belongs to a running cluster with another cluster id.
       OTHER_CLUSTER,
 
-      /// The node's id belongs to another data directory.
+      /// The id of the refused node belongs to another data directory.
       OTHER_DISK,
 
       REMOVED,
 
-      /// The sender is empty, and has not joined as the expected node yet.
+      /// The refusing node is empty, and has not yet joined as the node that the hello expects.
       NOT_JOINED,
 
-      /// See [Retirement].
+      /// The refused node belongs to an old cluster that `--force-new-cluster` has replaced. See
+      /// [Retirement].
       RETIRED
     }
 
@@ -260,7 +268,8 @@ public record Hello(
             };
           }
 
-          // A cause of a later version counts as a plain refusal.
+          // An exclusion whose cause is unknown, because a later version has added it, is decoded
+          // as a plain refusal.
           private static Answer exclusion(String cause, String reason) {
             for (var known : Cause.values()) {
               if (known.name().equals(cause)) {

@@ -17,9 +17,10 @@ import java.util.TreeMap;
 public record Join(String name, List<String> peerUrls, DiskId disk, long understands) {
   private static final int MAGIC = 0x51_4a_4e_21;
 
-  /// Answers the requests that reach a node.
+  /// Answers the join requests that reach a node.
   public interface Handler {
-    /// The node repeats its request until it is accepted, so the answer need not wait for anything.
+    /// Answers a join request. The joining node repeats its request until it is accepted, so the
+    /// answer need not wait for anything.
     Answer onJoin(Join join);
 
     /// Whether a node needs an operator's command to join, even with `--auto-join`.
@@ -30,12 +31,15 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
 
   public sealed interface Answer {}
 
-  /// The node has joined, and a confirmed era of `default` names it.
+  /// The answer that the node has joined: a confirmed era of the group `default` names it as a
+  /// member.
   ///
   /// @param node its id
   /// @param members some nodes of the cluster; the directory has all
   public record Accepted(long node, DiskId disk, Members members, Era era) implements Answer {}
 
+  /// The answer that the node cannot join yet.
+  ///
   /// @param reason what is missing, and what the operator can do
   public record NotYet(String reason) implements Answer {}
 

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /// @param lastNumber the highest number that a group has had
 /// @param numbers the groups that existed, with `default`
 public record KnownGroups(int lastNumber, SortedSet<Integer> numbers) {
-  /// No group is deleted.
+  /// The view in which no group is deleted.
   public static final KnownGroups NONE = new KnownGroups(0, new TreeSet<>());
 
   public static final Codec<KnownGroups> CODEC = Codec.of(KnownGroups::write, KnownGroups::read);

@@ -19,14 +19,18 @@ import java.util.TreeMap;
 /// @param cluster the cluster's id
 /// @param nodes by id, in unsigned order
 public record Members(long cluster, Map<Long, Member> nodes) {
-  /// @param peerUrls where other nodes connect to it
+  /// One node of the cluster.
+  ///
+  /// @param peerUrls the URLs at which other nodes connect to it
   public record Member(long id, String name, List<String> peerUrls) {
-    /// Its name, or its id if the name is not known yet.
+    /// Returns the member's name, or its id if the name is not known yet.
     public String label() {
       return name.isEmpty() ? Long.toHexString(id) : name;
     }
   }
 
+  /// Creates the founders of a cluster, and derives their ids from the token and their URLs.
+  ///
   /// @param peerUrls the peer URLs of each node, by its name
   public static Members of(String token, Map<String, List<String>> peerUrls) {
     var nodes = new TreeMap<Long, Member>(Long::compareUnsigned);
@@ -45,9 +49,11 @@ public record Members(long cluster, Map<Long, Member> nodes) {
     return digest(token, nodes.stream().map(Long::toHexString).toList());
   }
 
-  /// A cluster of one node that already has an id, whatever its URLs are now.
+  /// Returns a cluster of one node that keeps the id that it already has, whatever its URLs are
+  /// now.
   ///
-  /// @param configured gives the URLs of the node with this name
+  /// @param configured the configured members, from which the URLs of the node called `name` are
+  ///   taken
   public static Members alone(String token, long id, String name, Members configured) {
     var nodes = new TreeMap<Long, Member>(Long::compareUnsigned);
     nodes.put(id, new Member(id, name, configured.named(name).peerUrls()));
@@ -61,13 +67,13 @@ public record Members(long cluster, Map<Long, Member> nodes) {
     try {
       var hash = MessageDigest.getInstance("SHA-256").digest(out.toBytes().toArray());
       long id = new WireReader(Bytes.of(hash)).u64();
-      return id == 0 ? 1 : id; // 0 means "none" wherever ids are shown
+      return id == 0 ? 1 : id; // no id may be 0, which means "none" wherever ids are shown
     } catch (NoSuchAlgorithmException | MalformedException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  /// The node of a name.
+  /// Returns the member with the given name.
   ///
   /// @throws IllegalArgumentException if there is none
   public Member named(String name) {
@@ -95,7 +101,7 @@ public record Members(long cluster, Map<Long, Member> nodes) {
     return String.join(", ", ids.stream().map(this::label).sorted().toList());
   }
 
-  /// All nodes but one.
+  /// Returns all members except `node`.
   public List<Member> others(long node) {
     return nodes.values().stream().filter(member -> member.id() != node).toList();
   }

@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 /// Each node opens a link to every other node and sends on that link only. The other node just
 /// answers the hello on it. So each end notices at once when the other one is gone.
 public interface Network {
-  /// The largest frame.
+  /// The maximum size of a frame.
   int MAX_FRAME_BYTES = 64 << 20;
 
-  /// The largest command. A frame has to hold it together with its batch, the entries before it,
-  /// and messages that were already waiting. A larger command could be journaled here but never
-  /// sent.
+  /// The maximum size of a command. A frame has to hold the command together with its batch, the
+  /// entries before it, and messages that were already waiting. A larger command could be journaled
+  /// on this node but never sent.
   int MAX_COMMAND_BYTES = 32 << 20;
 
   /// Keeps a link to a node open from now on, or changes the addresses at which it is tried.
@@ -39,14 +39,15 @@ public interface Network {
   /// been measured yet.
   long roundTripNanos(long node);
 
-  /// See [io.quorate.node.distance.LinkLag].
+  /// Returns how much longer than the idle round trip the recent pings to a node have taken. See
+  /// [io.quorate.node.distance.LinkLag].
   long lagNanos(long node);
 
   /// Whether [#unacknowledgedNanos] works on this machine.
   boolean seesAcknowledgements();
 
-  /// For how long the host of a node has acknowledged nothing, if data wait for that. It is 0 if
-  /// none wait.
+  /// Returns for how long the host of a node has acknowledged no TCP data, while sent data await an
+  /// acknowledgement. Returns 0 if no data await one.
   long unacknowledgedNanos(long node);
 
   /// Whether a frame of a node has begun to arrive, and is not complete yet.
@@ -55,26 +56,27 @@ public interface Network {
   /// Closes the link from a node that sent an invalid frame. The node may open another.
   void drop(long node);
 
-  /// Takes the network's events, in the node's loop.
+  /// Receives the network's events. Its methods run on the node loop.
   interface Listener {
     /// The hello for a new link to a node.
     Bytes hello(long to);
 
-    /// Another node has opened a link. The greeting may be answered later.
+    /// Called when another node has opened a link and sent its hello. The greeting may be answered
+    /// later.
     void onHello(Bytes hello, Greeting greeting);
 
-    /// A node has answered the hello that this node has sent.
+    /// Called when a node has answered the hello that this node sent.
     ///
     /// @return whether the link may be used
     boolean onAnswer(long from, Bytes answer);
 
-    /// A frame came on a link whose greeting was accepted.
+    /// Called when a frame arrives on a link whose greeting was accepted.
     void onFrame(long from, Bytes frame);
 
-    /// The link to or from a node broke.
+    /// Called when the link to or from a node has broken.
     void onLinkBroken(long node);
 
-    /// A node's address refuses connections.
+    /// Called when a node's address refuses connections.
     void onLinkRefused(long node);
 
     /// Runs the callback of [Network#ask] as an event of the node.
@@ -85,10 +87,10 @@ public interface Network {
 
   /// A new link from another node, which waits for an answer.
   interface Greeting {
-    /// Answers, and accepts frames from the node from now on.
+    /// Sends the answer to the hello, and accepts frames from the connecting node from now on.
     void accept(long from, Bytes answer);
 
-    /// Answers, and closes the link.
+    /// Sends the answer to the hello, and closes the link.
     void refuse(Bytes answer);
   }
 }

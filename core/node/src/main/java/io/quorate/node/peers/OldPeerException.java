@@ -3,8 +3,8 @@ package io.quorate.node.peers;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 
-/// Another node runs a version from before the previous release. The message has the advice for the
-/// operator.
+/// Thrown if another node runs a version from before the previous release. The message has the
+/// advice for the operator.
 final class OldPeerException extends MalformedException {
   private static final long serialVersionUID = 1;
 
@@ -12,6 +12,8 @@ final class OldPeerException extends MalformedException {
     super(message);
   }
 
+  /// Throws if another node's version is too old for a rolling upgrade.
+  ///
   /// @param node names the other node and its version, as the subject of a sentence
   /// @param understands the highest feature level that it supports
   static void check(String node, long understands) throws OldPeerException {

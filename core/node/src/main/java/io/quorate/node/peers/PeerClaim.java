@@ -25,9 +25,9 @@ public record PeerClaim(boolean isJoin, long node, List<String> peerUrls) {
     }
   }
 
-  /// The answer that refuses the sender.
+  /// Returns the encoded answer that refuses the sender of the claim.
   ///
-  /// @param reason a sentence for its operator
+  /// @param reason a sentence for the operator of the refused node
   public Bytes refusal(String reason) {
     return isJoin
         ? Join.ANSWER_CODEC.encode(new Join.NotYet(reason))

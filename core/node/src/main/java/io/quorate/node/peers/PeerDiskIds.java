@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Which data directory belongs to which node. It is learnt at the first contact, journaled, and
-/// never changes once the group has begun.
+/// Remembers which data directory belongs to which node. Each pairing is learnt at the first
+/// contact and journaled, and it never changes once the group has begun.
 ///
-/// It also holds the starts of each node, by which an older copy of a data directory is recognized.
-/// [Handshake] decides with these facts.
+/// This class also holds the starts of each node, by which an older copy of a data directory is
+/// recognized. [Handshake] uses these facts to decide whom to welcome.
 public final class PeerDiskIds {
   /// The group number of the node's own journal items.
   public static final int NODE_GROUP = 0;
@@ -27,10 +27,10 @@ public final class PeerDiskIds {
   private static final int PEER_DISK = 2;
   private static final int CHECKPOINT = 3;
 
-  /// Another node.
+  /// What this node knows about the data directory and the latest start of another node.
   ///
   /// @param disk the id of its data directory
-  /// @param incarnation its latest start that was met; 0 if unknown
+  /// @param incarnation the number of its latest start that this node has seen; 0 if unknown
   /// @param random the random number of that start; 0 if unknown
   /// @param durable the latest journal frame that it has reported as durable; 0 if unknown
   /// @param replaces whether it had another disk before, while this node had not taken part yet
@@ -73,7 +73,8 @@ public final class PeerDiskIds {
         for (int i = 0; i < count; i++) {
           disks.put(in.u64(), DiskId.CODEC.read(in));
         }
-        // Version 0.1.0 ends the item here, and ignores the rest.
+        // Checkpoints of version 0.1.0 end before the list of starts, and that version ignores any
+        // further bytes.
         var latest =
             in.remaining() == 0 ? List.<StartHistory.Start>of() : StartHistory.Start.LIST.read(in);
         if (incarnation >= starts.incarnation()) {
@@ -87,7 +88,8 @@ public final class PeerDiskIds {
     }
   }
 
-  /// Reads the rest of a peer's entry. Items of version 0.1.0 have none.
+  /// Reads the fields that follow the disk id in a peer's journal entry, and records the peer.
+  /// Items of version 0.1.0 have no such fields.
   private void known(long node, DiskId disk, WireReader in, long frame) throws MalformedException {
     var before = peers.get(node);
     if (in.remaining() > 0) {
@@ -130,13 +132,14 @@ public final class PeerDiskIds {
     return starts.starts();
   }
 
-  /// The data directory with which a node was met; null if it never was.
+  /// Returns the id of the data directory that a node had when this node met it; null if they have
+  /// never met.
   @Nullable DiskId diskOf(long node) {
     var knownPeer = peers.get(node);
     return knownPeer == null ? null : knownPeer.disk;
   }
 
-  /// Whether a node had another disk before.
+  /// Whether this node knew the given node with a different disk before its present one.
   boolean isReplaced(long node) {
     var knownPeer = peers.get(node);
     return knownPeer != null && knownPeer.replaces;
@@ -166,10 +169,10 @@ public final class PeerDiskIds {
     return identity().disk();
   }
 
-  // Hellos from other nodes
+  // The methods below check and record the hellos of other nodes.
 
-  /// Describes what a node's data directory lacks if it is an older copy of the one that it had;
-  /// null if it is not.
+  /// If the data directory of a hello's sender is an older copy of the one that this node knows,
+  /// describes the start or journal frame that it lacks. Otherwise returns null.
   @Nullable String missingFrom(Hello hello) {
     var knownPeer = peers.get(hello.from());
     if (knownPeer == null || !knownPeer.disk.equals(hello.disk())) {
@@ -184,7 +187,9 @@ public final class PeerDiskIds {
     return null;
   }
 
-  /// @return the journal frame that holds the node's disk and its latest start
+  /// Journals the disk id and the latest start of a hello's sender, unless they are already known.
+  ///
+  /// @return the journal frame that holds that disk id and start
   long learn(Hello hello) {
     var before = peers.get(hello.from());
     boolean isSame = before != null && before.disk.equals(hello.disk());
@@ -213,15 +218,15 @@ public final class PeerDiskIds {
     unsaved.remove(node);
   }
 
-  // Journal positions of other nodes
+  // The methods below track how far the journals of the nodes are durable.
 
-  /// The latest frame of this node's journal that is durable. What the node has promised to others
-  /// is in the frames up to it. 0 before the start.
+  /// Returns the latest frame of this node's journal that is durable, or 0 before the node has
+  /// started. Everything that the node has promised to other nodes is in the frames up to that one.
   long durable() {
     return journal == null ? 0 : journal.durable();
   }
 
-  /// Another node says that its journal is durable up to a frame.
+  /// Records another node's report that its journal is durable up to `frame`.
   void onPeerDurable(long node, long frame) {
     var knownPeer = peers.get(node);
     if (knownPeer != null && frame > knownPeer.durable) {
@@ -230,8 +235,8 @@ public final class PeerDiskIds {
     }
   }
 
-  /// Journals how far the journals of other nodes have come, so that this node still recognizes an
-  /// older copy after a restart.
+  /// Journals the latest durable frame that each other node has reported, so that this node still
+  /// recognizes an older copy of that node's data directory after a restart.
   public void saveDurable() {
     for (long node : List.copyOf(unsaved)) {
       var knownPeer = peers.get(node);
@@ -241,19 +246,20 @@ public final class PeerDiskIds {
     }
   }
 
-  /// Writes everything again, at the head of a new journal segment.
+  /// Journals all disk ids and starts again, at the head of a new journal segment.
   public void checkpoint() {
     journal().release(NODE_GROUP, writeCheckpoint());
   }
 
-  /// Writes everything again in the middle of a journal segment. [#onDurable] then releases the
-  /// older segments. After a start of the node, they would otherwise be kept until the next segment
-  /// begins.
+  /// Journals all disk ids and starts again, in the middle of a journal segment. [#onDurable] then
+  /// releases the older segments. After a start of the node, they would otherwise be kept until the
+  /// next segment begins.
   public void checkpointNow() {
     unreleasedFrame = writeCheckpoint();
   }
 
-  /// More frames of the journal are durable.
+  /// Called when more frames of the journal are durable. Releases the older segments once the
+  /// checkpoint of [#checkpointNow] is durable.
   public void onDurable() {
     if (unreleasedFrame <= journal().durable()) {
       journal().release(NODE_GROUP, unreleasedFrame);

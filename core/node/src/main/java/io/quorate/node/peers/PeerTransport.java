@@ -21,32 +21,35 @@ import java.util.zip.CRC32C;
 /// how far the sender's journal is durable. The checksum is needed because some networks corrupt
 /// data that TCP delivers.
 public final class PeerTransport implements Network.Listener {
-  /// Messages between the replicas of a group.
+  /// The layer of the messages between the replicas of a group.
   public static final int REPLICA_LAYER = 1;
 
-  /// Messages between nodes about a group.
+  /// The layer of the messages between nodes about a group.
   public static final int GROUP_LAYER = 2;
 
-  /// Messages between nodes about themselves, in [PeerDiskIds#NODE_GROUP].
+  /// The layer of the messages between nodes about themselves. They travel in
+  /// [PeerDiskIds#NODE_GROUP].
   static final int NODE_LAYER = 3;
 
-  /// The segments of calls between nodes, in [PeerDiskIds#NODE_GROUP].
+  /// The layer of the segments of calls between nodes. They travel in [PeerDiskIds#NODE_GROUP].
   public static final int CALL_LAYER = 4;
 
-  /// A frame that has reached this size is sent at once, even within a turn. The receiver handles
-  /// only whole frames. So if one frame held all the data that may be in flight, a narrow link
-  /// would be idle until that frame is acknowledged.
+  /// A frame that has reached this size is sent at once, even in the middle of a turn of the node
+  /// loop. The receiver handles only whole frames. So if one frame held all the data that may be in
+  /// flight, a narrow link would be idle until that frame is acknowledged.
   static final int FULL_FRAME_BYTES = 256 << 10;
 
   private static final int HEADER_BYTES = 4;
 
   /// Takes the messages of other nodes.
   public interface Listener {
+    /// Handles one message from another node.
+    ///
     /// @throws MalformedException if the content is not a message; it is dropped
     void onMessage(int group, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException;
 
-    /// Another node has opened a link, and was welcomed.
+    /// Called when another node has opened a link and was welcomed.
     void onLinkFrom(long node);
 
     void onSuspicion(long node, Suspicion suspicion);
@@ -87,7 +90,7 @@ public final class PeerTransport implements Network.Listener {
     return damagedFrames;
   }
 
-  // Sending
+  // The methods below collect outgoing messages into frames and send them.
 
   /// Begins a message. The caller writes its content to the returned writer, then calls [#end()].
   public WireWriter begin(int group, int layer, ReplicaId from, ReplicaId to) {
@@ -138,7 +141,7 @@ public final class PeerTransport implements Network.Listener {
     };
   }
 
-  /// Sends all messages.
+  /// Sends all buffered messages, in one frame for each node.
   public void flush() {
     frames.forEach((node, frame) -> {
       if (frame.length() > 0) {
@@ -149,8 +152,8 @@ public final class PeerTransport implements Network.Listener {
 
   private void send(long node, WireWriter frame) {
     if (handshake.isOutgrown(node)) {
-      // The feature level has risen above what the node supports since it was welcomed. So its link
-      // is dropped, and its next hello will be refused.
+      // The cluster's feature level has risen above what the receiving node supports, since that
+      // node was welcomed. Its link is therefore dropped, and its next hello will be refused.
       frame.clear();
       network.drop(node);
       return;
@@ -170,7 +173,7 @@ public final class PeerTransport implements Network.Listener {
     return (int) crc.getValue();
   }
 
-  // Receiving
+  // The methods below check incoming frames and deliver their messages.
 
   @Override
   public void onFrame(long from, Bytes frame) {
@@ -184,7 +187,8 @@ public final class PeerTransport implements Network.Listener {
         throw new MalformedException("wrong checksum");
       }
       while (in.remaining() > 0) {
-        // Memory limits count a message by its own size, so it must not keep the whole frame.
+        // Each message is detached from its frame. Memory limits count a message by its own size,
+        // so it must not keep the whole frame in memory.
         message(from, new WireReader(in.raw(in.u32()).detach()));
       }
     } catch (MalformedException e) {
@@ -208,7 +212,7 @@ public final class PeerTransport implements Network.Listener {
     }
   }
 
-  // Links
+  // The methods below handle the opening and the loss of links.
 
   @Override
   public Bytes hello(long to) {

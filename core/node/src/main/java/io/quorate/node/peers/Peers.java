@@ -28,22 +28,25 @@ public final class Peers {
   private final String ownName;
   private final Map<Long, List<String>> fromHellos = new TreeMap<>();
 
-  /// The addresses of running nodes that expect a member where this empty node is.
+  /// The addresses of running nodes that expect a member at the address of this empty node.
   private final Set<String> inviting = new LinkedHashSet<>();
 
-  /// The addresses that the network has for each node.
+  /// The addresses that were last passed to [Network#connect] for each node.
   private final Map<Long, List<String>> linked = new TreeMap<>();
 
   private long self;
 
-  /// The nodes of the flags, or of the answer to a request to join.
+  /// The initial members, taken from the command-line flags or from the answer to this node's
+  /// request to join.
   private Members first;
 
   private Members members;
   private @Nullable Roster roster;
   private boolean isOpen;
 
-  /// @param onAdded takes each node to which a link is kept from now on
+  /// Creates the set of peers from the configured members.
+  ///
+  /// @param onAdded is called with each node to which a link is kept from now on
   public Peers(long self, Members configured, Network network, LongConsumer onAdded) {
     this.self = self;
     this.first = configured;
@@ -55,7 +58,8 @@ public final class Peers {
     this.ownName = own.name();
   }
 
-  /// This node has joined a cluster, whose ids replace the ids of the flags.
+  /// Adopts the ids of the cluster that this node has joined, in place of the ids derived from its
+  /// flags.
   public void become(long id, Members joined) {
     self = id;
     first = withSelf(joined.cluster(), joined.nodes().values());
@@ -65,7 +69,8 @@ public final class Peers {
   private Members withSelf(long cluster, Collection<Members.Member> nodes) {
     var all = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
     nodes.forEach(node -> all.put(node.id(), node));
-    // After an update of the member, the flags may still have its former addresses.
+    // The node's own URLs from the flags are merged with those that the cluster lists, because
+    // after an update of the member the flags may still have its former addresses.
     var urls = new LinkedHashSet<>(ownUrls);
     var listed = all.get(self);
     urls.addAll(listed == null ? List.of() : listed.peerUrls());
@@ -120,7 +125,7 @@ public final class Peers {
         : new Members.Member(listed.id(), known.name(), listed.peerUrls());
   }
 
-  /// A node of this cluster has named its addresses.
+  /// Records the addresses that a node of this cluster has named in its hello.
   void onHello(long node, List<String> urls) {
     boolean hasRoom = fromHellos.size() < MAX_STRANGERS || members.contains(node);
     if (!urls.isEmpty() && hasRoom && !urls.equals(fromHellos.put(node, urls))) {
@@ -128,12 +133,14 @@ public final class Peers {
     }
   }
 
-  /// A node of a running cluster has connected, and expects a member at this empty node's address.
+  /// Records the addresses of a node of a running cluster, which has connected because it expects a
+  /// member at this empty node's address.
   void onInvitation(List<String> urls) {
     urls.stream().limit(MAX_STRANGERS - inviting.size()).forEach(inviting::add);
   }
 
-  /// The addresses from [#onInvitation] that [#urls] lacks.
+  /// Returns the addresses of the nodes that have [invited][#onInvitation] this node to join,
+  /// except those that [#urls] already has.
   public List<String> invitingUrls() {
     var known = urls();
     return inviting.stream().filter(url -> !known.contains(url) && !ownUrls.contains(url)).toList();
@@ -149,13 +156,14 @@ public final class Peers {
     return roster != null && roster.removed().contains(node);
   }
 
-  /// The data directory that the directory binds to an id; null if it names none.
+  /// Returns the id of the data directory that the directory of nodes binds to a node id; null if
+  /// it binds none.
   @Nullable DiskId boundDisk(long node) {
     return roster == null ? null : roster.disks().get(node);
   }
 
-  /// Whether a node is known, but will never be asked: it is removed, or its successor has its
-  /// addresses.
+  /// Whether a node is known, but will never be contacted again, because it is removed or its
+  /// successor has taken over its addresses.
   public boolean isGone(long node) {
     return isRemoved(node) || (members.contains(node) && !linked.containsKey(node));
   }
@@ -209,7 +217,8 @@ public final class Peers {
     if (!isOpen) {
       return;
     }
-    // Links are closed first, because a successor may have the same addresses.
+    // Obsolete links are closed before new ones are opened, because a node's successor may have the
+    // same addresses.
     for (long node : List.copyOf(linked.keySet())) {
       if (urlsOf(node).isEmpty()) {
         linked.remove(node);

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// another address, cannot stop the real cluster. This is no fence: until the old nodes reach the
 /// address again, both sides take writes.
 public final class Retirement {
-  /// This empty file keeps an old node out of service.
+  /// The name of an empty marker file, which keeps a retired node of the old cluster out of
+  /// service.
   public static final String RETIRED = "retired";
 
   private static final SmallFile OLD_NODES = new SmallFile("forced.nodes");
@@ -33,7 +34,7 @@ public final class Retirement {
           + " use the nodes of that cluster. To add this host there, move its data directory away"
           + " first; it may hold writes that the new cluster lacks";
 
-  /// A node of the cluster that this node was forced out of.
+  /// A node of the old cluster, which this node left through `--force-new-cluster`.
   public record OldNode(long cluster, long id, String name, DiskId disk, boolean isRetired) {
     static final Codec<List<OldNode>> LIST =
         Codec.<OldNode>of(
@@ -56,7 +57,7 @@ public final class Retirement {
   private final Disk disk;
   private final Consumer<String> log;
 
-  /// The old nodes that have got the exclusion since this node's start.
+  /// The old nodes that have been told since this node's start that they are retired.
   private final Set<Long> told = new TreeSet<>();
 
   private List<OldNode> oldNodes = List.of();
@@ -67,7 +68,7 @@ public final class Retirement {
     this.log = log;
   }
 
-  /// Keeps the old nodes in the data directory of a new cluster.
+  /// Writes the list of the old cluster's nodes into the data directory of the new cluster.
   public static void remember(Disk disk, List<OldNode> nodes) {
     OLD_NODES.write(disk, OldNode.LIST.encode(nodes));
   }
@@ -86,9 +87,10 @@ public final class Retirement {
     }
   }
 
-  // At the forced node
+  // The methods below run on the node that has formed the new cluster with `--force-new-cluster`.
 
-  /// Empty unless this node has begun its cluster with `--force-new-cluster`.
+  /// Returns the nodes of the old cluster. The list is empty unless this node has begun its cluster
+  /// with `--force-new-cluster`.
   public List<OldNode> oldNodes() {
     return oldNodes;
   }
@@ -107,8 +109,9 @@ public final class Retirement {
     }
   }
 
-  /// The answer to a retired node; null for any other one. The ids alone do not suffice, because a
-  /// new cluster on empty disks gets the same ones from the same flags.
+  /// Returns the exclusion that answers the hello of a retired node; null for any other sender. The
+  /// sender is recognized by its disk id too, because a new cluster on empty disks gets the same
+  /// cluster and node ids from the same flags.
   Hello.Answer.@Nullable Exclusion exclusionOf(Hello hello) {
     boolean isMeant =
         oldNodes.stream()
@@ -125,7 +128,7 @@ public final class Retirement {
         "node %x of the old cluster %x is retired".formatted(hello.from(), hello.cluster()));
   }
 
-  // At an old node
+  // The methods below run on a node of the old cluster.
 
   void onRetired() {
     if (!isRetired) {

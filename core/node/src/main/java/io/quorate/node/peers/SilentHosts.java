@@ -16,19 +16,23 @@ import java.util.function.LongConsumer;
 /// gets some probes. It is *silent* if it sends nothing and its kernel acknowledges nothing, and it
 /// stays so until it is heard again.
 ///
-/// The result is only a hint for elections, so safety depends on none of the times here.
+/// The result is only a hint for elections, so safety depends on none of the timeouts in this
+/// class.
 public final class SilentHosts {
-  /// The number of probes. There are several, so that the loss of one packet causes no false alarm.
+  /// The number of probes that a leader with an overdue heartbeat gets. There are several, so that
+  /// the loss of one packet causes no false alarm.
   private static final int PROBES = 3;
 
   /// How long the probes wait for an acknowledgement, in addition to two round trips. Linux delays
   /// an acknowledgement by up to 40 ms.
   private static final long PATIENCE_NANOS = 80_000_000;
 
-  /// A kernel counts the age of an acknowledgement in ticks of up to this length.
+  /// The longest tick of a kernel's clock, and so the precision with which a kernel reports the age
+  /// of a TCP acknowledgement.
   private static final long KERNEL_TICK_NANOS = 10_000_000;
 
-  /// For how long a false alarm doubles the time that this node waits for the same host.
+  /// How long a false alarm about a host is remembered. Each remembered false alarm doubles the
+  /// time that this node waits before it calls that host silent.
   private static final long CAUTION_NANOS = 600_000_000_000L;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -36,7 +40,8 @@ public final class SilentHosts {
   private static final class Host {
     boolean isWatched;
 
-    /// When to send the next probe, or to judge.
+    /// When to send the next probe to the host, or, after the last probe, to decide whether the
+    /// host is silent.
     long dueAt = NEVER;
 
     int probes;
@@ -54,6 +59,8 @@ public final class SilentHosts {
   /// The silent nodes. Each change replaces the set with a new one.
   private SortedSet<Long> silent = Collections.emptySortedSet();
 
+  /// Creates a detector that watches no host yet.
+  ///
   /// @param prober sends a small message to a node
   public SilentHosts(Network network, Self.Timing timing, LongConsumer prober) {
     this.network = network;
@@ -61,7 +68,7 @@ public final class SilentHosts {
     this.prober = prober;
   }
 
-  /// See [io.quorate.replica.ports.Liveness#silentNodes].
+  /// Returns the nodes whose hosts are silent. See [io.quorate.replica.ports.Liveness#silentNodes].
   public SortedSet<Long> nodes() {
     return silent;
   }
@@ -71,7 +78,8 @@ public final class SilentHosts {
     return timing.heartbeatNanos() / 4;
   }
 
-  /// Watches only these nodes from now on. Each must send heartbeats to this one.
+  /// Watches only the hosts of the given leaders from now on. Each of them must send heartbeats to
+  /// this node.
   public void watch(long now, Set<Long> leaders) {
     leaders.forEach(node -> hosts.computeIfAbsent(node, _ -> new Host()));
     hosts.forEach((node, host) -> {
@@ -106,8 +114,8 @@ public final class SilentHosts {
     return now - host.falseAlarmAt < CAUTION_NANOS ? host.falseAlarms : 0;
   }
 
-  /// Sends the probes that are due, and judges their hosts. It must be called after the sockets
-  /// have been read.
+  /// Sends the probes that are due, and decides whether the hosts that have had all their probes
+  /// are silent. It must be called after the sockets have been read.
   public void turn(long now) {
     for (var each : hosts.entrySet()) {
       if (now >= each.getValue().dueAt) {
@@ -152,7 +160,7 @@ public final class SilentHosts {
     silent = Collections.unmodifiableSortedSet(found.navigableKeySet());
   }
 
-  /// When to call [#turn] even if nothing comes in.
+  /// Returns the time at which [#turn] must be called, even if no message arrives.
   public long nextDeadline() {
     long deadline = NEVER;
     for (var host : hosts.values()) {

@@ -15,6 +15,8 @@ public record SmallFile(String name) {
   private static final int VERSION = 1;
   private static final int MAX_BYTES = 1 << 20;
 
+  /// Reads the content of the file.
+  ///
   /// @return null if there is no such file
   /// @throws MalformedException if it is damaged
   public @Nullable Bytes read(Disk disk) throws MalformedException {

@@ -36,7 +36,7 @@ record StartHistory(long incarnation, List<Start> starts) {
     starts = List.copyOf(starts);
   }
 
-  /// This history with one more start.
+  /// Returns a copy of this history with one more start.
   StartHistory next(long next, Start start) {
     var all = new ArrayList<>(starts);
     all.add(start);
@@ -54,15 +54,15 @@ record StartHistory(long incarnation, List<Start> starts) {
     return at < 0 || at >= starts.size() ? null : starts.get((int) at);
   }
 
-  /// Whether a start that another node has met belongs to this history. If not, the directory is a
-  /// copy from before that start, or one that was started separately.
+  /// Whether this history includes a start that another node has seen. If it does not, the data
+  /// directory is a copy from before that start, or a copy that was started separately.
   boolean includes(long met, long random) {
     var start = start(met);
     return incarnation >= met && (start == null || random == 0 || start.random == random);
   }
 
-  /// Whether the directory still had a journal frame when the node started again. If not, the
-  /// directory is a copy from before that frame.
+  /// Whether the data directory still had the given journal frame when the node next started. If it
+  /// did not, the directory is a copy from before that frame.
   ///
   /// @param met the start during which the frame was durable
   boolean includesFrame(long met, long frame) {

@@ -17,14 +17,16 @@ import org.jspecify.annotations.Nullable;
 /// Usually one barrier is under way, and reads that arrive meanwhile wait for the next one. Over a
 /// long round trip, barriers do not wait for each other.
 public final class Barriers {
-  /// A barrier without an answer is repeated under another number after this time plus a round
-  /// trip.
+  /// A request for the read index that gets no answer within this time plus a round trip is
+  /// repeated under a new number.
   private static final long RETRY_NANOS = 500_000_000;
 
   private static final long BACKOFF_NANOS = 20_000_000;
 
-  /// Gets read indexes.
+  /// The way by which a barrier asks for its read index.
   public interface Route {
+    /// Sends a request for the read index.
+    ///
     /// @param leader null only if the route does not [need][#needsLeader] one
     /// @param isOverdue whether an earlier request has got no answer in time
     void ask(long now, @Nullable ReplicaId leader, long number, boolean isOverdue);
@@ -33,7 +35,7 @@ public final class Barriers {
       return true;
     }
 
-    /// About how long an answer takes.
+    /// Returns an estimate of how long the answer to a request for the read index takes.
     default long roundTripNanos(@Nullable ReplicaId leader) {
       return 0;
     }
@@ -45,9 +47,9 @@ public final class Barriers {
     final Moment begun;
     final List<Read> reads;
 
-    /// The number of its first request. An answer to that request or any later one is valid,
-    /// because all the barrier's reads began before. Without this rule a distant leader could never
-    /// answer in time.
+    /// The number of the barrier's first request for a read index. An answer to that request or any
+    /// later one is valid, because all the barrier's reads began before it was sent. Without this
+    /// rule a distant leader could never answer in time.
     long firstNumber;
 
     long overdueAt;
@@ -69,7 +71,8 @@ public final class Barriers {
 
   private List<Read> collecting = new ArrayList<>();
 
-  /// The barriers that wait for their index, and those that wait until it is applied.
+  /// The barriers that wait for their read index (`asking`), and those that wait until this node
+  /// has applied that index (`indexed`).
   private final ArrayDeque<Barrier> asking = new ArrayDeque<>();
 
   private final ArrayDeque<Barrier> indexed = new ArrayDeque<>();
@@ -79,12 +82,14 @@ public final class Barriers {
   private long number;
   private long lastBegunAt;
 
-  /// When to ask again because a request was lost, or the leader has changed.
+  /// When to ask for the read index again, because a request was lost or the leader has changed.
   private long repeatAt = Long.MAX_VALUE;
 
   private long retries;
   private long failures;
 
+  /// Creates the tracker of one group's read barriers.
+  ///
   /// @param incarnation the node's incarnation. It keeps the request numbers from before a restart
   ///   from being used again. The leader may still answer those old requests, so the id of a read
   ///   must never be reused (R11)
@@ -143,7 +148,8 @@ public final class Barriers {
     return !collecting.isEmpty() && canAsk() && (asking.isEmpty() || now >= followsAt());
   }
 
-  /// When a barrier may begin although others are under way.
+  /// Returns the earliest time at which a new barrier may begin while earlier barriers are still
+  /// unanswered.
   private long followsAt() {
     return Distances.followsAt(lastBegunAt, roundTrip());
   }
@@ -170,10 +176,10 @@ public final class Barriers {
     }
   }
 
-  /// Begins a barrier for the reads that arrived before the turn began. Later reads wait for the
-  /// next barrier, because the leader's answer may reflect only the time at which the turn began.
-  /// For the same reason, that time counts as the barrier's start, even if the process has paused
-  /// since.
+  /// Begins a barrier for the reads that arrived before the current turn of the node loop began.
+  /// Later reads wait for the next barrier, because the leader's answer may reflect only the time
+  /// at which the turn began. For the same reason, that time counts as the barrier's start, even if
+  /// the process has paused since.
   private void begin(long now) {
     int taken = collecting.size();
     while (taken > 0 && collecting.get(taken - 1).start > now) {
@@ -190,7 +196,7 @@ public final class Barriers {
     barrier.overdueAt = now + RETRY_NANOS + roundTrip();
     asking.addLast(barrier);
     lastBegunAt = now;
-    repeatAt = Long.MAX_VALUE; // this request serves the earlier barriers too
+    repeatAt = Long.MAX_VALUE; // the new barrier's request serves the earlier barriers too
     route.ask(now, leader.leadership().leader(), number, false);
   }
 
@@ -211,7 +217,8 @@ public final class Barriers {
     repeatAt = now;
   }
 
-  /// A request has its read index.
+  /// Handles the answer to the request `answered`. All barriers for which that answer is valid get
+  /// `index` as their read index.
   void onReady(long answered, long index) {
     while (answered <= number && !asking.isEmpty() && asking.getFirst().firstNumber <= answered) {
       var barrier = asking.removeFirst();
@@ -292,17 +299,17 @@ public final class Barriers {
     return current;
   }
 
-  /// How often the leader had to be asked again.
+  /// Returns how often a request for the read index had to be repeated.
   public long retries() {
     return retries;
   }
 
-  /// Reads that timed out.
+  /// Returns the number of reads that have timed out.
   public long failures() {
     return failures;
   }
 
-  /// The node stops: all waiting calls fail.
+  /// Fails all waiting reads, because the node is stopping.
   public void stop() {
     var all = new ArrayList<Read>(collecting);
     asking.forEach(each -> all.addAll(each.reads));

@@ -26,7 +26,8 @@ public interface Callback<T> {
     };
   }
 
-  /// For a call whose outcome does not matter, or that is repeated later if it fails.
+  /// Returns a callback that does nothing, for a call whose outcome does not matter, or that is
+  /// repeated later if it fails.
   static <T> Callback<T> ignored() {
     return of(_ -> {}, _ -> {});
   }

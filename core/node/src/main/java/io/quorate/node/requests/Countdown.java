@@ -3,8 +3,8 @@ package io.quorate.node.requests;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// Joins steps that run in parallel. Unlike a chain of callbacks, it needs no stack for steps that
-/// finish immediately.
+/// Waits for asynchronous steps that run in parallel, and then runs a callback. Unlike a chain of
+/// callbacks, it does not deepen the stack when steps finish immediately.
 
 public final class Countdown {
   private final Runnable then;

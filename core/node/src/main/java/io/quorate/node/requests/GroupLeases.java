@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Carries requests about leases between a group's nodes: it asks the lessor, and serves the others
-/// while this node is the lessor.
+/// Carries requests about leases between a group's nodes. It sends this node's requests to the
+/// lessor, and answers those of the other nodes while this node is the lessor.
 public final class GroupLeases {
   /// The maximum number of open lease requests of other nodes. Further ones are dropped, as if the
   /// network had lost them.
@@ -31,11 +31,13 @@ public final class GroupLeases {
   private final LongSupplier clock;
   private final LessorRequests requests;
 
-  /// The open requests of other nodes.
+  /// The lease requests of other nodes that this node has not answered yet.
   private final Set<RequestId> served = new TreeSet<>();
 
   private LeaseHandler handler = (renew, lease, authority, answer) -> answer.accept(null);
 
+  /// Creates the handler of one group's lease requests.
+  ///
   /// @param requests creates the tracker of this node's own requests from the route that sends them
   public GroupLeases(
       ReplicaId self,

@@ -16,13 +16,16 @@ import java.util.function.LongSupplier;
 /// Carries the requests for read indexes between a group's nodes: it sends the requests of this
 /// node, and passes all that arrive to the replica.
 public final class GroupReads implements ReadRoute.GroupAccess {
-  /// The maximum number of open barriers. Further ones of other nodes are dropped, as if the
-  /// network had lost them.
+  /// The maximum number of unanswered requests for a read index. Further requests from other nodes
+  /// are dropped, as if the network had lost them.
   private static final int MAX_BARRIERS = 10_000;
 
-  /// For how many entries the leader announces its decisions at once, after one request.
+  /// The number of log entries whose decisions the leader announces without delay after this node
+  /// has asked it once.
   private static final int AWAITED_ENTRIES = 1_000;
 
+  /// A request for a read index that the replica has not answered yet.
+  ///
   /// @param decided the index that was known here to be decided when the request arrived
   private record OpenBarrier(ReplicaId from, long number, long decided) {}
 
@@ -30,7 +33,7 @@ public final class GroupReads implements ReadRoute.GroupAccess {
   public interface GroupAccess extends GroupMessage.Sender {
     Replica<?> replica();
 
-    /// The replica has got a request that counts for the load of a leader.
+    /// Called when the replica gets a request that counts toward the load of a leader.
     void onLoad();
   }
 
@@ -43,12 +46,15 @@ public final class GroupReads implements ReadRoute.GroupAccess {
   private final ReadRoute route;
   private final Barriers barriers;
 
-  /// Barriers that the replica was asked for, by the number of their [ReadId].
+  /// The requests for a read index that were passed to the replica and are not answered yet, by the
+  /// number of their [ReadId].
   private final Map<Long, OpenBarrier> openBarriers = new TreeMap<>();
 
   private long nextRead = 1;
   private long awaitedUpTo;
 
+  /// Creates the handler of one group's requests for read indexes.
+  ///
   /// @param barriers creates the tracker of this node's own barriers from the route that sends them
   public GroupReads(
       int groupNumber,
@@ -134,7 +140,8 @@ public final class GroupReads implements ReadRoute.GroupAccess {
     barriers.onLost(clock.getAsLong(), number);
   }
 
-  /// The replica has confirmed a read index.
+  /// Called when the replica has confirmed a read index. Passes the index on to the node that asked
+  /// for it.
   public void onConfirmed(ReadId id, long index) {
     var request = openBarriers.remove(id.number());
     if (request == null) {
@@ -164,15 +171,16 @@ public final class GroupReads implements ReadRoute.GroupAccess {
     }
   }
 
-  /// Reports all open requests as lost, because the consensus machine of a new era knows none of
-  /// them.
+  /// Called when a new era begins. Reports all open requests for a read index as lost, because the
+  /// consensus machine of the new era knows none of them.
   public void onEra() {
     for (long number : List.copyOf(openBarriers.keySet())) {
       onUnconfirmed(new ReadId(incarnation, number));
     }
   }
 
-  /// See `Group.awaitDecisions`.
+  /// Asks the leader to announce the decisions of the next entries without delay. See
+  /// `Group.awaitDecisions`.
   public void awaitDecisions() {
     if (awaitedUpTo - replica().decided() < AWAITED_ENTRIES / 2) {
       awaitedUpTo = replica().decided() + AWAITED_ENTRIES;

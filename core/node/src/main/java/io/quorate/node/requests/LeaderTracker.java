@@ -12,7 +12,7 @@ public final class LeaderTracker {
   /// When the present leader was found.
   private long foundAt = NEVER;
 
-  /// When a leader was last lost.
+  /// When this node last lost track of a leader.
   private long lostAt = NEVER;
 
   private long changes;

@@ -9,8 +9,8 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /// The requests about leases that this node's callers make to one group's lessor: the leader, once
-/// it has taken the lessorship. A request is repeated under the same number until it is answered or
-/// times out. Repeating it is harmless.
+/// it has taken over the tracking of leases. A request is repeated under the same number until it
+/// is answered or times out. Repeating it is harmless.
 public final class LessorRequests {
   /// A request without an answer is repeated after this time.
   private static final long RETRY_NANOS = 500_000_000;
@@ -39,7 +39,8 @@ public final class LessorRequests {
     }
   }
 
-  /// When a request is due. Outdated once the request has another [Request#retryAt].
+  /// The time at which the request `number` is to be repeated. The entry is stale once the request
+  /// has a different [Request#retryAt].
   private record Retry(long time, long number) implements Comparable<Retry> {
     @Override
     public int compareTo(Retry other) {
@@ -55,13 +56,15 @@ public final class LessorRequests {
   /// The memory budget for the requests. If it is used up, new ones are refused.
   private final SharedBudget.Part room;
 
-  /// The open requests by number, and so by age.
+  /// The unanswered requests by number, which also orders them by age.
   private final TreeMap<Long, Request> requests = new TreeMap<>();
 
   private final PriorityQueue<Retry> retries = new PriorityQueue<>();
 
   private long lastNumber;
 
+  /// Creates the tracker of this node's requests to one group's lessor.
+  ///
   /// @param incarnation the node's incarnation, so that answers to requests from before a restart
   ///   are not mistaken for answers to new ones
   /// @param timeoutNanos after this time a call without an answer fails
@@ -141,7 +144,8 @@ public final class LessorRequests {
     }
   }
 
-  /// The node that was asked is not the lessor, or not yet.
+  /// Handles the answer that the node that was asked is not the lessor, or not yet. The request is
+  /// repeated after a short backoff.
   void onNoLessor(long now, long answered) {
     var asked = requests.get(answered);
     if (asked != null && asked.retryAt > now + BACKOFF_NANOS) {
@@ -158,7 +162,7 @@ public final class LessorRequests {
     return due == null || !leader.isKnown() ? deadline : Math.min(deadline, due.time);
   }
 
-  /// The node stops: all waiting calls fail.
+  /// Fails all waiting calls, because the node is stopping.
   public void stop() {
     var all = new ArrayList<>(requests.values());
     requests.clear();

@@ -17,17 +17,20 @@ public final class LocalReads {
   /// above 0.98.
   private static final int VALID_PERCENT = 98;
 
-  /// Barriers are renewed until no read has come for this time. Then the group can sleep.
+  /// Barriers are renewed in the background until no read has arrived for this long. The renewals
+  /// then stop, so that the group can sleep.
   private static final long RENEWING_NANOS = 10_000_000_000L;
 
   /// How often barriers are renewed within one apply delay. With the suggested delay, a barrier
   /// takes four of these intervals, so the next one completes in time.
   private static final int RENEWALS_PER_DELAY = 6;
 
-  /// Keeps a very short delay from filling the links with barriers.
+  /// The minimum interval between two renewals of the barrier. It keeps a very short apply delay
+  /// from flooding the links with barriers.
   private static final long MIN_RENEWAL_NANOS = 1_000_000;
 
-  /// A read that waits for its own barrier, or for an earlier one that is valid for it.
+  /// A read that waits until its own barrier completes, or an earlier barrier that is still valid
+  /// for it.
   private final class Waiting implements Callback<Long> {
     final Moment arrival;
     final Callback<Long> call;

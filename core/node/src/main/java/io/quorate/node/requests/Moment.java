@@ -3,10 +3,11 @@ package io.quorate.node.requests;
 /// A time by both clocks of the machine. The monotonic clock does not advance while the machine is
 /// suspended, and the wall clock can be set.
 ///
-/// @param monotonic nanoseconds
-/// @param wall nanoseconds
+/// @param monotonic the reading of the monotonic clock, in nanoseconds
+/// @param wall the reading of the wall clock, in nanoseconds
 public record Moment(long monotonic, long wall) {
-  /// The time until a later moment, in nanoseconds: the larger one by the two clocks.
+  /// Returns the nanoseconds from this moment until a later one. If the two clocks disagree, the
+  /// longer duration counts.
   public long until(Moment later) {
     return Math.max(later.monotonic - monotonic, later.wall - wall);
   }

@@ -44,7 +44,7 @@ public final class Proposals<R> {
 
   private static final int FULL_BATCH_COMMANDS = 256;
 
-  /// Limits for batches in flight.
+  /// The limits on the total size and on the number of batches in flight.
   private static final long MAX_IN_FLIGHT_BYTES = 4 << 20;
 
   private static final int MAX_IN_FLIGHT_BATCHES = 256;
@@ -68,9 +68,9 @@ public final class Proposals<R> {
     /// Finds out whether the leader has a batch. If not, [Proposals#onMissing] follows.
     void check(ReplicaId leader, Payload.Batch batch);
 
-    /// The round trip from this node to the leader, or from the leader to its quorum, whichever is
-    /// longer. The apply delay of local reads is added, because a batch stays in flight until it is
-    /// applied.
+    /// Returns the expected round trip of a batch: that from this node to the leader, or that from
+    /// the leader to its quorum, whichever is longer. The apply delay of local reads is added,
+    /// because a batch stays in flight until it is applied.
     long roundTripNanos(ReplicaId leader);
 
     /// Whether the clients of this node use several groups at present.
@@ -81,7 +81,7 @@ public final class Proposals<R> {
     final Payload.Batch batch;
     final List<Waiting<R>> commands;
 
-    /// When its newest command arrived.
+    /// When the newest command of the batch arrived.
     final long start;
 
     long backoff = BACKOFF_NANOS;
@@ -121,7 +121,7 @@ public final class Proposals<R> {
   private final WaitingCommands<R> waiting = new WaitingCommands<>();
   private final TreeMap<Long, SentBatch<R>> inFlight = new TreeMap<>();
 
-  /// The commands that wait for [#release].
+  /// The commands that are held back until [#release] is called.
   private final ArrayDeque<Waiting<R>> held = new ArrayDeque<>(0);
 
   private boolean isHolding;
@@ -134,6 +134,8 @@ public final class Proposals<R> {
 
   private long failures;
 
+  /// Creates the proposals of one group.
+  ///
   /// @param timeoutNanos after this time a call without a result fails
   public Proposals(
       ReplicaId self,
@@ -150,7 +152,7 @@ public final class Proposals<R> {
     this.route = route;
   }
 
-  /// Commands without a result yet.
+  /// Returns the number of commands that have no result yet.
   public int pending() {
     int pending = held.size() + waiting.size();
     for (var flight : inFlight.values()) {
@@ -159,11 +161,13 @@ public final class Proposals<R> {
     return pending;
   }
 
-  /// Commands that failed.
+  /// Returns the number of commands that have failed.
   public long failures() {
     return failures;
   }
 
+  /// Queues a command to be proposed to the leader.
+  ///
   /// @param charge the client's account that pays for the command
   public void submit(long now, Bytes command, Charge charge, Callback<R> call) {
     if (charge.isOpen() || takeRoom(command, call)) {
@@ -176,15 +180,16 @@ public final class Proposals<R> {
     }
   }
 
-  /// Like [#submit], for a command of the node itself. It is sent even while other commands are
-  /// held.
+  /// Queues a command of the node itself. Unlike a command of [#submit], it is sent even while
+  /// other commands are held.
   public void submitUrgent(long now, Bytes command, Callback<R> call) {
     if (takeRoom(command, call)) {
       waiting.addLast(new Waiting<>(command, Charge.NONE, call, now));
     }
   }
 
-  /// Fails the call if there is no room for its command.
+  /// Reserves memory for a command. If the budget has no room for it, fails the call and returns
+  /// false.
   private boolean takeRoom(Bytes command, Callback<R> call) {
     if (!room.fits(cost(command))) {
       failures++;
@@ -205,7 +210,8 @@ public final class Proposals<R> {
     }
   }
 
-  /// Keeps new commands back until [#release]. They take room and time out like other commands.
+  /// Holds new commands back until [#release] is called. Held commands use memory from the budget
+  /// and time out like other commands.
   public void hold() {
     isHolding = true;
   }
@@ -237,13 +243,13 @@ public final class Proposals<R> {
         || now >= followsAt();
   }
 
-  /// Whether another batch may be in flight.
+  /// Whether the limits on batches and bytes in flight allow another batch.
   private boolean windowIsOpen() {
     return inFlight.size() < MAX_IN_FLIGHT_BATCHES && inFlightBytes < windowBytes();
   }
 
-  /// The limit for bytes in flight. The lower limit does not apply if the round trip is long,
-  /// because it would leave the link idle.
+  /// Returns the current limit for bytes in flight. The lower limit for a node whose clients use
+  /// several groups does not apply if the round trip is long, because it would leave the link idle.
   private long windowBytes() {
     return route.isShared() && !Distances.isFar(roundTripNanos())
         ? SHARED_IN_FLIGHT_BYTES
@@ -255,7 +261,8 @@ public final class Proposals<R> {
     return to == null ? 0 : route.roundTripNanos(to);
   }
 
-  /// When a small batch may be sent although others are in flight.
+  /// Returns the earliest time at which a batch that is not full may be sent while other batches
+  /// are in flight.
   private long followsAt() {
     return Distances.followsAt(lastOpenedAt, roundTripNanos());
   }
@@ -306,11 +313,12 @@ public final class Proposals<R> {
     }
   }
 
-  /// This node has applied a batch that it sent since its start.
+  /// Called when this node has applied a batch that it sent since its start. Passes the results to
+  /// the callers.
   public void onApplied(BatchId id, List<@Nullable R> results) {
     var flight = remove(id.number());
     if (flight == null) {
-      return; // its calls have already failed
+      return; // the batch is no longer in flight: its calls have already failed
     }
     require(
         results.size() == flight.commands.size(),
@@ -374,8 +382,8 @@ public final class Proposals<R> {
     while (!waiting.isEmpty() && now - waiting.oldest().start >= timeoutNanos) {
       failUnsent(waiting.removeOldest(), CallFailure.NO_LEADER_IN_TIME);
     }
-    // All batches are checked, not only the first. Callers take turns, so a later batch may hold
-    // older commands.
+    // All batches in flight are checked for a timeout, not only the first. The callers' commands
+    // are taken in turns, so a later batch may hold older commands.
     for (var number = firstOverdue(now); number != null; number = firstOverdue(now)) {
       for (var command : requireNonNull(remove(number)).commands) {
         failures++;
@@ -416,7 +424,7 @@ public final class Proposals<R> {
     return deadline;
   }
 
-  /// The node stops: all waiting calls fail.
+  /// Fails all waiting calls, because the node is stopping.
   public void stop() {
     release();
     var all = new ArrayList<Waiting<R>>();

@@ -24,15 +24,17 @@ import org.jspecify.annotations.Nullable;
 /// - With the leaderless reads of Multi-Paxos, this node's own replica asks a quorum, if the leader
 ///   is unknown or farther away than that quorum.
 final class ReadRoute implements Barriers.Route {
-  /// After a request has timed out, the node does not poll for this time. The leader may reach a
-  /// quorum that this node does not reach.
+  /// How long this node stops polling the voters after a request for a read index has timed out. It
+  /// relies on the leader meanwhile, because the leader may reach a quorum that this node does not
+  /// reach.
   private static final long PAUSE_NANOS = 5_000_000_000L;
 
-  /// The maximum number of open polls. Beyond it, the oldest ones are dropped, because a later poll
-  /// serves their reads too.
+  /// The maximum number of unfinished polls of the voters. Beyond it, the oldest polls are dropped,
+  /// because a later poll serves their reads too.
   private static final int MAX_POLLS = 1_000;
 
-  /// The rest of the group.
+  /// What the route needs from its group: the replica, the way to other members, and the receiver
+  /// of read indexes.
   interface GroupAccess extends GroupMessage.Sender {
     Replica<?> replica();
 
@@ -113,7 +115,8 @@ final class ReadRoute implements Barriers.Route {
         && Distances.isFar(distances.toQuorum(leader.node(), era));
   }
 
-  /// Asks all voters, unless the leader and this replica suffice. The nearest ones answer first.
+  /// Starts a poll by asking all voters for their terms; the nearest ones answer first. If the
+  /// leader and this replica together can confirm a read, only the leader is asked.
   private void poll(ReplicaId leader, Era era, long number) {
     polls.put(number, new Poll(era, leader));
     if (polls.size() > MAX_POLLS) {
@@ -130,8 +133,8 @@ final class ReadRoute implements Barriers.Route {
     onAnswer(self, answer(number));
   }
 
-  /// This replica's answer to a poll. If the replica cannot give an answer that may count, the
-  /// answer has the era 0.
+  /// Returns this replica's answer to a poll for its term. If the replica cannot give an answer
+  /// that may count, the answer has the era 0.
   GroupMessage.Term answer(long number) {
     var replica = group.replica();
     var standing = replica.standing();

@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// The commands of a group that are not in a batch yet. Usually they fit into the next few, in the
-/// order of their arrival. Otherwise they become a *backlog*, in which their callers take turns.
+/// The commands of a group that are not in a batch yet. Usually they fit into the next few batches,
+/// in the order of their arrival. Otherwise they become a *backlog*, which is served fairly: the
+/// callers take turns.
 ///
 /// @param <R> the result of a command
 final class WaitingCommands<R> {
   /// Commands that fill at most this many batches need no backlog. Those batches are sent in one
-  /// turn, so the order of their commands delays no caller.
+  /// turn of the node loop, so the order of their commands delays no caller.
   private static final int FEW_BATCHES = 4;
 
   /// A waiting command. It is not a record, because equal commands of one caller must be different
@@ -34,7 +35,8 @@ final class WaitingCommands<R> {
     }
   }
 
-  /// The commands outside the backlog. They have arrived after all commands in it.
+  /// The waiting commands that are not in the backlog. They arrived after all commands of the
+  /// backlog.
   private final ArrayDeque<Waiting<R>> fresh = new ArrayDeque<>();
 
   private final LinkedHashSet<Waiting<R>> backlog = new LinkedHashSet<>();
@@ -62,7 +64,7 @@ final class WaitingCommands<R> {
     bytes += command.command.length();
   }
 
-  /// Adds a command that has waited elsewhere.
+  /// Adds a command at the front of the queue, because it has already waited elsewhere.
   void addFirst(Waiting<R> command) {
     fresh.addFirst(command);
     bytes += command.command.length();
@@ -82,7 +84,8 @@ final class WaitingCommands<R> {
     return oldest;
   }
 
-  /// Removes the commands of the next batch. Its last command may exceed the size.
+  /// Removes and returns the commands of the next batch. The last command may take the batch beyond
+  /// `maxBytes`.
   ///
   /// @param late gets the commands that have waited too long in the backlog
   List<Waiting<R>> takeBatch(int maxCommands, long maxBytes, List<Waiting<R>> late) {

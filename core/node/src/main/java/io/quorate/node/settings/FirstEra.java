@@ -16,20 +16,20 @@ public record FirstEra(String protocol, List<Long> learners, Era.Options options
     learners = List.copyOf(learners);
   }
 
-  /// All nodes vote, with default options.
+  /// Returns a first era with the given protocol and default options, in which all nodes vote.
   public static FirstEra of(String protocol) {
     return new FirstEra(protocol, List.of(), Era.Options.DEFAULT);
   }
 
-  /// Checks that these nodes could agree in this era.
+  /// Checks that the given nodes could reach consensus with this era's protocol and options.
   ///
   /// @throws IllegalArgumentException with a sentence that says why, and what to choose
   public void requirePossible(Members members) {
     Protocols.named(protocol).requirePossible(among(members));
   }
 
-  /// Checks that these nodes may begin a cluster in this era. A cluster that an earlier version
-  /// began in it may go on.
+  /// Checks that the given nodes may found a new cluster with this era's protocol and options. A
+  /// cluster that an earlier version founded with them may keep running, even if this check fails.
   ///
   /// @throws IllegalArgumentException with a sentence that says why, and what to choose
   public void requireMayBegin(Members members) {
@@ -40,7 +40,7 @@ public record FirstEra(String protocol, List<Long> learners, Era.Options options
     return !learners.contains(node);
   }
 
-  /// The era with these nodes as its members.
+  /// Returns the era that has these settings and the given nodes as its members.
   public Era among(Members members) {
     var voting = new ArrayList<ReplicaId>();
     var learning = new ArrayList<ReplicaId>();

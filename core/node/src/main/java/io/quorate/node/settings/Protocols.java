@@ -19,7 +19,7 @@ public final class Protocols {
     return ALL.stream().map(Protocol::name).toList();
   }
 
-  /// A term as the log writes it, such as `7`, or `3.2` for a ballot.
+  /// Formats a term as it appears in log messages, such as `7`, or `3.2` for a ballot.
   ///
   /// @param visibleTerm see [Era#visibleTerm]
   public static String termOf(String protocol, long visibleTerm) {
@@ -27,6 +27,8 @@ public final class Protocols {
     return names().contains(protocol) ? named(protocol).writeTerm(term) : Long.toString(term);
   }
 
+  /// Returns the protocol with the given name.
+  ///
   /// @throws IllegalArgumentException if there is no such protocol
   public static Protocol named(String name) {
     for (var protocol : ALL) {

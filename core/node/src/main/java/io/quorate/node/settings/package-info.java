@@ -1,4 +1,4 @@
-/// What a node is started with.
+/// The settings and the environment with which a node is started.
 @NullMarked
 package io.quorate.node.settings;
 

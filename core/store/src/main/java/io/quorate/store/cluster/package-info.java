@@ -1,5 +1,5 @@
-/// The cluster's metadata: `users`, the `directory` of nodes and groups, and the `restore` of a
-/// group.
+/// The cluster's metadata. The subpackage `users` holds the users, `directory` the nodes and
+/// groups, and `restore` the restore of a group.
 @NullMarked
 package io.quorate.store.cluster;
 

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// Answers reads: at once if all is in memory, otherwise on a worker. A read sees what is applied
 /// on this node, so the caller ensures that this is recent enough.
 ///
-/// Each `then` is called on the loop. A read stops and fails once its requester has cancelled it,
-/// or has waited too long for a worker.
+/// Each callback named `then` runs on the node loop. A read stops and fails once its requester has
+/// cancelled it, or once it has waited too long for a worker.
 public final class KvReads {
 
   private static final Outcome REFUSED = new Outcome.Failed(Failure.TOO_MANY_REQUESTS);
@@ -56,6 +56,8 @@ public final class KvReads {
   private final PrefixScans prefixScans;
   private final Supplier<@Nullable Failure> deletion;
 
+  /// Creates the reader of one state.
+  ///
   /// @param deletion gives the failure of all reads once the store is deleted, and null before
   KvReads(ApplyContext context, Fetcher fetcher, Supplier<@Nullable Failure> deletion) {
     var storage = context.storage();
@@ -97,7 +99,7 @@ public final class KvReads {
     begin(then, Outcome.Failed::new, read);
   }
 
-  /// Starts a read of a snapshot.
+  /// Starts a read that runs on a worker, against a snapshot of the engine.
   private void submit(
       Function<StoreView, Outcome> work, Requester requester, Consumer<Outcome> then) {
     begin(then, last -> reads.submit(work, requester, REFUSED, last));
@@ -143,7 +145,8 @@ public final class KvReads {
     fetcher.fetch(
         ReadSet.values(layers.keys(), List.of(range.key())),
         () -> {
-          // A write may have been applied meanwhile.
+          // The conditions for reading from memory are checked again, because a write may have been
+          // applied while the key was fetched.
           if (isOfNewest(range) && layers.keys().isInMemory(range.key(), true)) {
             then.accept(newest(range));
           } else {
@@ -335,12 +338,12 @@ public final class KvReads {
         then);
   }
 
-  /// The same as [#hash] for a caller that never cancels.
+  /// Computes the hash of all changes up to a revision, for a caller that never cancels.
   public void hash(long revision, Consumer<HashOutcome> then) {
     hash(revision, () -> false, then);
   }
 
-  /// Computes the hash of a piece.
+  /// Computes the hash of one `Piece` of the history, for the corruption check.
   ///
   /// @param then gets null if the store is deleted
   public void hash(Piece piece, Consumer<Piece.@Nullable Hash> then) {
@@ -351,7 +354,8 @@ public final class KvReads {
         answer -> hashJobs.hash(piece, hash -> answer.accept(Optional.of(hash))));
   }
 
-  /// Holds the history as it is now. The caller has to release it.
+  /// Returns a view of the current history that later compactions do not change. The caller has to
+  /// release it.
   ///
   /// @return null if the store is deleted or closed
   public @Nullable HeldHistory holdHistory() {

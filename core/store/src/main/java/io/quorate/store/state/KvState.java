@@ -36,7 +36,8 @@ public final class KvState {
   private final ApplyGate gate;
   private final KvReads reads;
 
-  /// What all states of a store share.
+  /// The objects that all states of a store share, and that survive when an image replaces the
+  /// state.
   ///
   /// @param observers are notified of changes
   /// @param deletion gives the failure of all reads once the store is deleted, and null before
@@ -48,6 +49,8 @@ public final class KvState {
       Registry observers,
       Supplier<@Nullable Failure> deletion) {}
 
+  /// Opens the state that is stored in an engine.
+  ///
   /// @param spans makes the spans of the engine from its newest revision
   /// @param isCatchingUp see [Storage#start]
   public KvState(
@@ -99,6 +102,8 @@ public final class KvState {
     storage.copySource(BulkImage::new, image -> handOver(image, taken));
   }
 
+  /// Takes an image of the state in the format of snapshot files.
+  ///
   /// @param raise maps the store's revisions to those that the image gets
   public void storeImage(UnaryOperator<Meta.Revisions> raise, Consumer<StoreImage> taken) {
     storage.snapshot(snapshot -> new StoreImage(snapshot, raise), image -> handOver(image, taken));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A znode has up to three keys, each of which is its path after a different prefix, called a head.
 /// The scan merges the ranges of these heads in the order of the paths.
 public final class PrefixScan {
-  /// A step ends after this many entries of the index, or this many bytes of their keys.
+  /// The limits of one step of the scan: the number of index entries, and the bytes of their keys.
   static final int STEP_ENTRIES = 4_096;
 
   static final int STEP_BYTES = 1 << 20;
@@ -32,9 +32,12 @@ public final class PrefixScan {
   private final Bytes escapedPrefix;
   private final PrefixTally tally;
 
-  /// The entry at which the next step begins, without its head.
+  /// The index entry at which the next step of the scan begins. In a tree, it omits the head, the
+  /// prefix that precedes a znode's path.
   private Bytes position;
 
+  /// Creates a scan of the keys that begin with `prefix`.
+  ///
   /// @param prefix in a tree, the beginning of a path
   /// @param separator is ignored in a tree
   /// @param limit see [PrefixTally]
@@ -48,6 +51,8 @@ public final class PrefixScan {
     this.position = escapedPrefix;
   }
 
+  /// Scans the next entries of the index, up to the limits of one step.
+  ///
   /// @return whether another step is needed
   boolean step(StoreView state) {
     var cursors = new ArrayList<Cursor>();
@@ -63,8 +68,8 @@ public final class PrefixScan {
           position = next;
           return true;
         }
-        // All entries with the same key after their heads are read in one step, because the next
-        // step resumes at a later key.
+        // The entries of all cursors that are equal apart from their heads (the prefixes before a
+        // znode's path) are read in one step, because the next step resumes at a later key.
         for (int i = 0; i < heads.size(); i++) {
           var cursor = cursors.get(i);
           if (cursor.isValid() && cursor.key().from(heads.get(i).length()).equals(next)) {
@@ -85,7 +90,8 @@ public final class PrefixScan {
     return tally.finish();
   }
 
-  /// The least position of the cursors; null if all are at their end.
+  /// Returns the smallest of the cursors' current entries, without its head prefix; null if all
+  /// cursors are at their end.
   private @Nullable Bytes first(List<Cursor> cursors) {
     Bytes first = null;
     for (int i = 0; i < heads.size(); i++) {

@@ -37,12 +37,16 @@ final class SnapshotReads {
   /// The batch size never shrinks below this many short reads.
   private static final int MIN_BATCH = 4;
 
-  /// Once the answers reach this size, the remaining reads wait for the next snapshot.
+  /// The limit for the total size of a batch's answers. Once it is reached, the remaining reads
+  /// wait for the next snapshot.
   private static final long MAX_BATCH_BYTES = 1 << 20;
 
-  /// A read in the lane for pages may take this many times the work of a short read.
+  /// The work that a read may do in the lane for pages, which follows the lane for short reads, as
+  /// a multiple of the work of a short read.
   private static final int PAGE_FACTOR = 4;
 
+  /// A read that waits for a worker.
+  ///
   /// @param giveUp answers an abandoned read
   /// @param bytesOf gives the size of a result
   private record Read<T>(
@@ -66,9 +70,13 @@ final class SnapshotReads {
     }
   }
 
-  /// @param handOver runs on the loop
+  /// The result of a read that a worker has finished.
+  ///
+  /// @param handOver passes the result to the caller, and runs on the loop
   private record Answer(long bytes, Runnable handOver) {}
 
+  /// The result of one attempt to run a read in a lane.
+  ///
   /// @param price the cost of the read, for fair queueing. A read that takes the work of a whole
   ///   batch of short reads costs [#MAX_BATCH]
   private record Attempt(Answer answer, long price) {}
@@ -80,7 +88,9 @@ final class SnapshotReads {
 
   private final Lane background;
 
-  /// @param shortSteps the work of a short read, see [LimitedView]
+  /// Creates the lanes for short reads, pages, long scans and background reads.
+  ///
+  /// @param shortSteps the work that a short read may do, see [LimitedView]
   /// @param afterReads runs whenever reads were answered
   SnapshotReads(Layers layers, long shortSteps, Runnable afterReads) {
     this.layers = layers;
@@ -127,7 +137,7 @@ final class SnapshotReads {
     background.add(new Read<>(work, then, () -> false, () -> {}));
   }
 
-  /// Reads that wait for the same workers.
+  /// A queue of reads that wait for the same workers, and that have the same limit on their work.
   private final class Lane {
     private final ArrayDeque<Worker> idle;
     private final int maxBatchSize;
@@ -142,12 +152,15 @@ final class SnapshotReads {
     /// reads that are left over become [#due], and a new read cannot overtake them.
     private int batchSize;
 
-    /// Whether reads have waited ever since a batch ended early. A batch may then do twice the
-    /// work, because the worker idles until a busy loop has taken the answers.
+    /// Whether the queue has not been empty since a batch ended early. While that is so, a batch
+    /// may do twice the usual work, because the worker idles until a busy node loop has taken the
+    /// answers.
     private boolean isBehind;
 
+    /// Creates a lane that is served by the given workers.
+    ///
     /// @param steps the work that a read may do
-    /// @param next takes the reads that need more; null if there is no limit
+    /// @param next the lane for the reads that need more work; null if this lane has no limit
     Lane(List<Worker> workers, int batchSize, long steps, @Nullable Lane next) {
       this.next = next;
       this.idle = new ArrayDeque<>(workers);
@@ -187,9 +200,9 @@ final class SnapshotReads {
       late.forEach(read -> read.giveUp.run());
     }
 
-    /// Answers a prefix of these reads, at least the first one. A batch ends once it has done as
-    /// much work as a single read may do, so that the fetches for commands, which use the same
-    /// worker, do not wait long.
+    /// Runs a batch of reads in order, at least the first one, and returns their answers. A batch
+    /// ends once it has done as much work as a single read may do, so that the fetches for
+    /// commands, which use the same worker, do not wait long.
     ///
     /// @param shares multiplies the work and the bytes of the batch
     private List<Attempt> answers(Engine from, List<Read<?>> reads, int shares) {

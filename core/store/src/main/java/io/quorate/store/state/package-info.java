@@ -1,5 +1,6 @@
-/// The state machine over all parts. [KvState] is the state on one engine: `apply` changes it,
-/// [KvReads] reads it, and `snapshot` copies it.
+/// The state machine that joins all parts of the store. [KvState] is the state on one engine. The
+/// subpackage `apply` changes that state, [KvReads] reads it, and the subpackage `snapshot` copies
+/// it.
 @NullMarked
 package io.quorate.store.state;
 

@@ -28,7 +28,8 @@ public record ClusterPlan(
   /// The number of the group that holds the directory.
   public static final int DEFAULT_GROUP = 1;
 
-  /// A drained node keeps its vote in `default` if fewer voters would remain.
+  /// The minimum number of voters of the group `default`. A drained node keeps its vote in
+  /// `default` if fewer voters would remain without it.
   public static final int MIN_DEFAULT_VOTERS = 3;
 
   /// A group number that no real group has. In the encoding, it introduces the topology, which
@@ -72,7 +73,8 @@ public record ClusterPlan(
     return requireNonNull(groups.get(group));
   }
 
-  /// The confirmed era of a group, also before the plan has begun.
+  /// Returns the confirmed era of a group. Before the plan has begun, that is the group's first
+  /// era.
   public Era confirmed(GroupEntry entry) {
     var groupPlan = groups.get(entry.number());
     return groupPlan == null ? entry.firstEra() : groupPlan.confirmed();
@@ -132,8 +134,8 @@ public record ClusterPlan(
     return new Placement(voters, learners);
   }
 
-  /// Like [#placement], for a pass over many groups. It computes only once the placement that all
-  /// unplaced groups share.
+  /// Returns a function that gives the [#placement] of any group, for a pass over many groups. The
+  /// placement that all unplaced groups share is computed only once.
   public IntFunction<Placement> placements() {
     var shared = placement(Integer.MAX_VALUE);
     return group -> group == DEFAULT_GROUP || isPlaced(group) ? placement(group) : shared;
@@ -230,8 +232,8 @@ public record ClusterPlan(
     return nodes;
   }
 
-  /// The groups that would be left with too few nodes if this node were drained, each with the
-  /// number of nodes that it needs. Empty if the node is drained already.
+  /// Returns the groups that would be left with too few nodes if `node` were drained, each with the
+  /// number of nodes that it needs. The result is empty if the node is drained already.
   public SortedMap<Integer, Integer> shortWithout(long node, GroupDirectory directory) {
     var others = undrainedVoters();
     others.remove(node);

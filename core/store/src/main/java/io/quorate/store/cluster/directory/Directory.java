@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The nodes, groups, plan and feature level of a cluster, and the commands that change them. A
 /// method that can fail returns the failure, or null if its command took effect. Alarms and the
-/// quota do not apply, because a change of members may be needed to resolve them.
+/// quota do not block these commands, because a change of members may be needed to resolve them.
 ///
 /// The node that receives a request checks it against its own view of the cluster, which may be
 /// outdated. So this class makes the checks that safety depends on, when the command is applied.
@@ -71,7 +71,7 @@ public final class Directory implements Subject.Digested {
     return plan;
   }
 
-  // Nodes
+  // The methods below apply the commands about nodes.
 
   /// Records the founders, which are the initial nodes of the cluster. Only the first call takes
   /// effect.
@@ -103,7 +103,7 @@ public final class Directory implements Subject.Digested {
     put(context.memtable(), node.id(), node);
   }
 
-  // Groups
+  // The methods below apply the commands about groups.
 
   /// Why a group cannot be created; null if it can.
   ///
@@ -124,13 +124,17 @@ public final class Directory implements Subject.Digested {
     return null;
   }
 
-  /// @param proposed has passed [#refusalToCreate]
+  /// Adds a group to the directory and, if the plan has begun, to the plan.
+  ///
+  /// @param proposed a group that has passed [#refusalToCreate]
   void createGroup(GroupEntry proposed) {
     put(groups.with(proposed));
     planLastGroup(proposed.firstEra());
   }
 
-  /// @param asked has passed [#refusalToCreate]
+  /// Adds a group that is being restored, and that does not have its name yet.
+  ///
+  /// @param asked a request whose group has passed [#refusalToCreate]
   void beginRestore(RestoreStep.Begin asked) {
     put(groups.withPending(asked));
     planLastGroup(asked.group().firstEra());
@@ -142,6 +146,8 @@ public final class Directory implements Subject.Digested {
     }
   }
 
+  /// Finishes the restore of a group by giving the group its name.
+  ///
   /// @param pending a group that is being restored, and whose name is free
   void finishRestore(GroupEntry pending, int erasBefore) {
     put(groups.withRestored(pending, erasBefore));
@@ -169,7 +175,7 @@ public final class Directory implements Subject.Digested {
     var entry = groups.named(deletion.name());
     if (deletion.number() != GroupDeletion.ANY
         && (entry == null || entry.number() != deletion.number())) {
-      return null; // another node has finished the deletion
+      return null; // another node has already deleted the group
     } else if (entry == null) {
       return Failure.GROUP_NOT_FOUND;
     }
@@ -190,7 +196,7 @@ public final class Directory implements Subject.Digested {
     GROUPS.set(context.memtable(), now);
   }
 
-  // The plan
+  // The methods below apply the changes of the cluster's plan.
 
   @Nullable Failure change(PlanChange change) {
     long level = context.storage().featureLevel();
@@ -283,7 +289,7 @@ public final class Directory implements Subject.Digested {
     put(plan.with(node, seat));
   }
 
-  /// The seat of a node that is not leaving; otherwise null.
+  /// Returns the seat of a node in the plan; null if the node is unknown or leaving.
   private @Nullable Seat staying(long node) {
     var seat = plan.seats().get(node);
     return seat == null || seat.isLeaving() ? null : seat;
@@ -453,7 +459,9 @@ public final class Directory implements Subject.Digested {
     return all;
   }
 
-  /// @param node null if it was removed
+  /// Writes a node's directory entry to the memtable.
+  ///
+  /// @param node the entry; null if the node was removed
   public static void put(Memtable memtable, long id, @Nullable NodeEntry node) {
     NODES.put(memtable, MetaKey.NODE.with(id), node, 0);
   }

@@ -8,7 +8,8 @@ import io.quorate.store.etcd.command.Subject;
 public final class DirectoryCommands {
   public static final Subject<Directory> SUBJECT = new Subject<>(Directory.class, Directory::new);
 
-  /// Names the initial nodes of the cluster. Takes effect once.
+  /// The command that records the initial nodes of the cluster. Only the first such command takes
+  /// effect.
   public static final CommandType CREATE =
       SUBJECT
           .ofNodes(16, "ClusterMemberAttrSet", NodeEntry.LIST_CODEC::decode)

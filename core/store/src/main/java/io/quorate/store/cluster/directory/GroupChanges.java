@@ -68,7 +68,7 @@ public final class GroupChanges {
     return Command.of(RESTORE, RestoreStep.CODEC.encode(step));
   }
 
-  /// The group and its setup take effect together.
+  /// Creates a group and applies its setup (owner and limits). Both take effect together.
   private @Nullable Failure create(GroupEntry group, GroupSetup setup) {
     var failure = refusalToCreate(group, setup, false);
     if (failure != null) {
@@ -83,8 +83,8 @@ public final class GroupChanges {
     return failure == null ? refusalToOwn(group.name(), setup) : failure;
   }
 
-  /// Why the owner in a setup cannot own the group with this name; null if it can. The owner of an
-  /// existing group may also own the group that replaces it.
+  /// Returns why the user that `setup` names as the owner cannot own the group called `name`; null
+  /// if the user can. The owner of an existing group may also own the group that replaces it.
   private @Nullable Failure refusalToOwn(String name, GroupSetup setup) {
     var groups = cluster.groups();
     var owner = setup.owner();
@@ -112,7 +112,8 @@ public final class GroupChanges {
     return failure;
   }
 
-  /// The response is the number of the newest group (8 bytes).
+  /// Applies one step of a group's restore. The response is the number of the newest group (8
+  /// bytes).
   private Outcome restore(RestoreStep step) {
     var authority = context.command().authority();
     if (authority.isRestricted() && !policy.stillAllowsChanges(authority)) {
@@ -193,7 +194,8 @@ public final class GroupChanges {
         cluster.groups().restores().erasBefore(group.number()) + own, 0, Integer.MAX_VALUE / 2);
   }
 
-  /// Completes a setup with the owner and the limits of a group.
+  /// Returns `setup` with its unset fields filled in from the owner and the limits of an existing
+  /// group.
   private GroupSetup inherited(int group, GroupSetup setup) {
     var limits = setup.appliedTo(cluster.groups().limitsOf(group));
     var owner = setup.owner() == null ? policy.owners().get(group) : setup.owner();

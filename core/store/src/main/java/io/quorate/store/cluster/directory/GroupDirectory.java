@@ -28,7 +28,8 @@ public record GroupDirectory(
     SortedMap<Integer, GroupLimits> limits,
     Restores restores)
     implements CommandAuthorizer.Groups {
-  /// The directory without further groups. Its last number is 1, the number of `default`.
+  /// The directory of a cluster that has no group besides `default`. Its last number is 1, the
+  /// number of `default`.
   public static final GroupDirectory EMPTY = new GroupDirectory(1, List.of());
 
   public GroupDirectory {
@@ -102,7 +103,8 @@ public record GroupDirectory(
     return limits.getOrDefault(number, GroupLimits.OF_NODE);
   }
 
-  /// The [GroupLimits#voters] of a group, even if it is being restored.
+  /// Returns the number of voters that a group asks for ([GroupLimits#voters]), even if the group
+  /// is being restored.
   public int replicasOf(int number) {
     return limitsAlsoWhileRestored(number).voters();
   }
@@ -130,7 +132,8 @@ public record GroupDirectory(
     return new GroupDirectory(lastNumber, groups, all, restores);
   }
 
-  /// The directory of a new cluster with these entries. The groups that remain keep their limits.
+  /// Returns the directory for a new cluster that has only the given groups. The groups that remain
+  /// keep their limits.
   public GroupDirectory withEntries(List<GroupEntry> entries) {
     return withEntries(entries, Restores.NONE);
   }
@@ -168,7 +171,7 @@ public record GroupDirectory(
     return new GroupDirectory(lastNumber + 1, groups, limits, restores.withPending(begun));
   }
 
-  /// Gives a pending group its name.
+  /// Returns a directory in which a group that was being restored has its name.
   ///
   /// @param erasBefore see [Restores#earlierEras]
   public GroupDirectory withRestored(GroupEntry restored, int erasBefore) {
@@ -184,8 +187,8 @@ public record GroupDirectory(
         restores.without(removed.number()));
   }
 
-  /// The encoding of a directory with limits or restores begins with 0, which is no group's number.
-  /// That encoding needs [FeatureLevel#HOMES].
+  /// The codec of the directory. The encoding of a directory with limits or restores begins with 0,
+  /// which is no group's number. That encoding needs [FeatureLevel#HOMES].
   public static final Codec<GroupDirectory> CODEC =
       Codec.of(
           (directory, out) -> {
@@ -220,7 +223,7 @@ public record GroupDirectory(
             return new GroupDirectory((int) lastNumber, groups, limits, restores);
           });
 
-  /// Whether a group exists, which `default` always does.
+  /// Whether a group exists. The group `default` always exists.
   @Override
   public boolean exists(int number) {
     return nameOf(number) != null;

@@ -26,7 +26,8 @@ public record GroupEntry(int number, String name, Era firstEra) {
     return name.equals(DEFAULT) ? "" : " --group " + name;
   }
 
-  /// A line of the log about a group. It names the group, except for `default`.
+  /// Formats a log message about a group. The message names the group, unless the group is
+  /// `default`.
   public static String logLine(String name, String text) {
     return name.equals(DEFAULT) ? text : "group %s: %s".formatted(name, text);
   }

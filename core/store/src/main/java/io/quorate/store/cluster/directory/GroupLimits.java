@@ -15,7 +15,7 @@ public record GroupLimits(
   /// This bit of the encoded number of replicas says that a zoning follows.
   private static final int HAS_ZONING = 1 << 30;
 
-  /// This bit says that rates follow.
+  /// This bit of the encoded number of replicas says that [Rates] follow.
   private static final int HAS_RATES = 1 << 29;
 
   public GroupLimits(long quotaBytes, Retention retention, int replicas, Zoning zoning) {

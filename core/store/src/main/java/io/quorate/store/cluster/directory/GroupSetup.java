@@ -24,8 +24,8 @@ public record GroupSetup(
   public static final GroupSetup NOTHING =
       new GroupSetup(null, null, null, null, Zoning.Change.NOTHING, Rates.UNCHANGED);
 
-  /// A setup is always the last field of a request. [#NOTHING] takes no bytes in the encoding, so
-  /// that earlier versions can read a request that changes no setting.
+  /// The codec of a setup, which is always the last field of a request. [#NOTHING] takes no bytes
+  /// in the encoding, so that earlier versions can read a request that changes no setting.
   public static final Codec<GroupSetup> CODEC =
       Codec.of(
           (setup, out) -> {

@@ -23,7 +23,7 @@ public record NodeEntry(
     long understands) {
   public static final int DISK_LENGTH = 16;
 
-  /// Stands for a data directory that is not known.
+  /// The placeholder for the disk id of a node whose data directory is not known.
   public static final Bytes NO_DISK = Bytes.of(new byte[DISK_LENGTH]);
 
   public NodeEntry {
@@ -40,7 +40,7 @@ public record NodeEntry(
     return urlsOf("");
   }
 
-  /// The client URLs that name a group, without that name.
+  /// Returns the client URLs whose path names the given group, with that path removed.
   public List<String> urlsOf(String group) {
     return clientUrls.stream()
         .filter(url -> groupOf(url).equals(group))
@@ -88,6 +88,6 @@ public record NodeEntry(
                   in.string(),
                   in.count()));
 
-  /// The request of [DirectoryCommands#CREATE].
+  /// The codec of a list of nodes, which is the request of [DirectoryCommands#CREATE].
   public static final Codec<List<NodeEntry>> LIST_CODEC = CODEC.list(1);
 }

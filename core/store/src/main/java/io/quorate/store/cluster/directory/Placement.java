@@ -22,7 +22,7 @@ public record Placement(NavigableSet<Long> voters, NavigableSet<Long> learners) 
     return voters.contains(node) || learners.contains(node);
   }
 
-  /// Voters and learners.
+  /// Returns the nodes of all voters and learners.
   public NavigableSet<Long> members() {
     var members = new TreeSet<>(voters);
     members.addAll(learners);

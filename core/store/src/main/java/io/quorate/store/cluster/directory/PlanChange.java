@@ -18,12 +18,14 @@ import java.util.TreeMap;
 /// [FeatureLevel#CHANGES].
 
 public sealed interface PlanChange {
-  /// Begins the plan, before the first change. Takes effect once.
+  /// Creates the cluster's plan, before the first change is made to it. Only the first such command
+  /// takes effect.
   ///
   /// @param addresses the present peer URLs of the founders, whose flags may have changed them
   record Begin(Era ofDefault, List<Update> addresses) implements PlanChange {}
 
-  /// Adds a node id. The id counts in no group until a node has joined under it.
+  /// Adds a node id to the cluster. The id is a member of no group until a node has joined under
+  /// it.
   record Add(long node, List<String> peerUrls, boolean isLearner, int maxLearners)
       implements PlanChange {}
 
@@ -46,7 +48,8 @@ public sealed interface PlanChange {
 
   record Retarget(int group, Target target) implements PlanChange {}
 
-  /// Confirms eras, each of which has decided an entry.
+  /// Records the given eras as the confirmed eras of their groups. Each of them has decided an
+  /// entry.
   ///
   /// @param eras by the number of their group
   record Confirm(SortedMap<Integer, Era> eras) implements PlanChange {}
@@ -54,7 +57,9 @@ public sealed interface PlanChange {
   /// A change of the [Topology]. It needs the feature level [FeatureLevel#PLACEMENT].
   sealed interface OfTopology extends PlanChange {}
 
-  /// @param zone empty for none
+  /// Sets the zone of a node.
+  ///
+  /// @param zone the name of the zone; empty for none
   record Locate(long node, String zone) implements OfTopology {}
 
   record Drain(long node, boolean isDrained) implements OfTopology {}
@@ -63,6 +68,8 @@ public sealed interface PlanChange {
   /// chosen.
   record Place(List<Move> moves) implements OfTopology {}
 
+  /// A move of one group's voters to the nodes in `next`.
+  ///
   /// @param replaced the voters that the plan had when the move was chosen
   record Move(int group, NavigableSet<Long> replaced, NavigableSet<Long> next) {
     static final Codec<Move> CODEC =
@@ -75,7 +82,7 @@ public sealed interface PlanChange {
             in -> new Move(in.u32(), Topology.NODES.read(in), Topology.NODES.read(in)));
   }
 
-  /// The encoded command.
+  /// Returns this change as an encoded command for the log.
   default Bytes command() {
     return Command.ofNode(DirectoryCommands.CHANGE_PLAN, CODEC.encode(this)).encode();
   }

@@ -38,7 +38,7 @@ public record Publication(
         entry.id(), entry.name(), entry.clientUrls(), entry.version(), understands);
   }
 
-  /// The encoded command.
+  /// Returns this publication as an encoded command for the log.
   public Bytes command() {
     return Command.of(DirectoryCommands.PUBLISH, CODEC.encode(this)).encode();
   }

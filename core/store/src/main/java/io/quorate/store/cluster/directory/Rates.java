@@ -3,8 +3,8 @@ package io.quorate.store.cluster.directory;
 import io.quorate.base.Codec;
 import io.quorate.base.FeatureLevel;
 
-/// What a group's clients may do per second at each serving node. 0 means no limit. Any limit needs
-/// [FeatureLevel#REVISION_FLOOR].
+/// The rate limits of a group: how many calls and written bytes per second its clients may cause at
+/// each serving node. 0 means no limit. Any limit needs [FeatureLevel#REVISION_FLOOR].
 public record Rates(long calls, long writeBytes) {
   public static final Rates NONE = new Rates(0, 0);
 
@@ -16,7 +16,8 @@ public record Rates(long calls, long writeBytes) {
           },
           in -> new Rates(in.u64(), in.u64()));
 
-  /// In a change, a negative number keeps the rate as it is.
+  /// The change that keeps both rates as they are. In a change, a negative number leaves its rate
+  /// unchanged.
   public static final Rates UNCHANGED = new Rates(-1, -1);
 
   Rates appliedTo(Rates before) {

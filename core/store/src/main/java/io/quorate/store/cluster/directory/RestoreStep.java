@@ -6,7 +6,8 @@ import io.quorate.base.MalformedException;
 /// Changes the [Restores] in the directory of groups. Each step needs
 /// [io.quorate.base.FeatureLevel#HOMES].
 public sealed interface RestoreStep {
-  /// Creates a group that calls cannot reach yet. The outcome has its number.
+  /// Begins a restore by creating a group that calls cannot reach yet. The command's outcome has
+  /// the number of the new group.
   ///
   /// @param group its name is the one that the group gets when the restore finishes
   /// @param setup takes effect together with the name
@@ -35,7 +36,8 @@ public sealed interface RestoreStep {
             });
   }
 
-  /// Gives a group its name. The group's last `LoadPart` must be decided.
+  /// Finishes a restore by giving the restored group its name. The group's last `LoadPart` must be
+  /// decided.
   record Finish(int group) implements RestoreStep {}
 
   /// Deletes a group that is being restored. Does nothing if the restore has finished.

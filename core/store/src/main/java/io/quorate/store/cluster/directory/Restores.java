@@ -30,7 +30,7 @@ public record Restores(
     earlierEras = Collections.unmodifiableSortedMap(new TreeMap<>(earlierEras));
   }
 
-  /// Whether a group begins with the data of a snapshot.
+  /// Whether a group is being restored or was restored, and so begins with the data of a snapshot.
   public boolean contains(int group) {
     return pending.containsKey(group) || finished.contains(group);
   }

@@ -11,13 +11,13 @@ public sealed interface Retention {
   /// The retention that the node's flags set.
   record OfNode() implements Retention {}
 
-  /// There are no automatic compactions.
+  /// Keeps the whole history: there are no automatic compactions.
   record Everything() implements Retention {}
 
-  /// Revisions written within this time.
+  /// Keeps the revisions that were written within the last `nanos` nanoseconds.
   record Time(long nanos) implements Retention {}
 
-  /// The latest revisions, by number.
+  /// Keeps the latest `count` revisions.
   record Revisions(long count) implements Retention {}
 
   Codec<Retention> CODEC =

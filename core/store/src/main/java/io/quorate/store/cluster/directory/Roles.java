@@ -18,6 +18,8 @@ public final class Roles {
     this(plan, _ -> true);
   }
 
+  /// Computes the roles of all nodes from a plan.
+  ///
   /// @param counts selects the groups to count, by their confirmed eras. `default` always counts
   public Roles(ClusterPlan plan, Predicate<Era> counts) {
     if (!plan.hasBegun()) {

@@ -10,12 +10,13 @@ import io.quorate.base.Codec;
 /// @param isLeaving whether it is being removed, which cannot be undone
 /// @param formerName the name of the member that it replaces; empty if there is none
 public record Seat(boolean isLearner, boolean hasJoined, boolean isLeaving, String formerName) {
-  /// Whether it may vote. Without placement, it should vote in all groups.
+  /// Whether the node may vote. Without placement, such a node should vote in all groups.
   public boolean isVoter() {
     return isMember() && !isLearner;
   }
 
-  /// Whether it may have replicas. Without placement, it should have one of each group.
+  /// Whether the node may have replicas. Without placement, such a node should have a replica of
+  /// each group.
   public boolean isMember() {
     return hasJoined && !isLeaving;
   }

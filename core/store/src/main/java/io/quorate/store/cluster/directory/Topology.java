@@ -48,7 +48,7 @@ public record Topology(
     return !voters.isEmpty();
   }
 
-  /// Empty for a node without a zone.
+  /// Returns the zone of a node, or the empty string if it has none.
   public String zoneOf(long node) {
     return zones.getOrDefault(node, "");
   }
@@ -70,7 +70,9 @@ public record Topology(
     return new Topology(zones, changed, voters, learners);
   }
 
-  /// @param change must not modify the sets
+  /// Returns a topology whose voters by group are modified by `change`.
+  ///
+  /// @param change may modify the map, but not the sets in it
   public Topology withVoters(Consumer<SortedMap<Integer, NavigableSet<Long>>> change) {
     var changed = new TreeMap<>(voters);
     change.accept(changed);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Zoning(List<String> voters, List<String> learners, String leader) {
   public static final Zoning NONE = new Zoning(List.of(), List.of(), "");
 
-  /// Among the zones of the voters, this name admits all other zones as a last resort.
+  /// A wildcard for the list of the voters' zones. It admits all other zones as a last resort.
   public static final String ANY = "*";
 
   private static final Codec<List<String>> NAMES =
@@ -56,7 +56,7 @@ public record Zoning(List<String> voters, List<String> learners, String leader) 
                   hasLeader ? values.leader : null);
             });
 
-    /// The change that results in this zoning.
+    /// Returns the change that replaces every setting with that of the given zoning.
     public static Change to(Zoning zoning) {
       return new Change(zoning.voters, zoning.learners, zoning.leader);
     }

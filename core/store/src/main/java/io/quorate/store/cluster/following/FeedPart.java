@@ -5,8 +5,8 @@ import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.etcd.command.Action;
 import java.util.List;
 
-/// The next changes of the etcd that a group follows. The group skips changes that it already has,
-/// so a part can be repeated, and two processes can send the same history.
+/// A batch of the next changes from the running etcd that a group follows. The group skips changes
+/// that it already has, so a part can be repeated, and two processes can send the same history.
 ///
 /// @param token the present [Following#token]
 /// @param changes all changes after `from`, up to `to`. A revision may continue in the next part

@@ -62,7 +62,8 @@ public final class Follower implements Subject.Digested {
       return refusal;
     }
     set(state.after(change));
-    // Drops the cached key counts, because a read may have counted an incomplete revision.
+    // A change of phase drops the cached key counts, because a read may have counted a revision
+    // that was still incomplete.
     context.storage().layers().spans().forgetCounts();
     if (change.phase() == Following.Phase.OPEN) {
       context.observers().tell(WriteObserver.class, WriteObserver::onReplace);

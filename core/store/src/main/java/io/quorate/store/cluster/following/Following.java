@@ -7,7 +7,7 @@ import io.quorate.store.storage.mvcc.MetaKey;
 import java.util.List;
 import java.util.Locale;
 
-/// How far the move from an etcd into a group has come.
+/// The progress of a migration from a running etcd into a group.
 /// `docs/decisions/0021-a-move-goes-through-the-log.md` explains the phases.
 ///
 /// @param token a random number that changes with each [PhaseChange]. It is a fencing token: each
@@ -18,9 +18,10 @@ import java.util.Locale;
 public record Following(
     Phase phase, long token, Source source, Position position, long sourceRevision, long reports) {
 
-  /// The names are stored, so they must never change.
+  /// The phases of a migration from etcd. The names of the constants are stored, so they must never
+  /// change.
   public enum Phase {
-    /// The group has never followed.
+    /// The group has never followed an etcd.
     NONE,
     /// The group receives a snapshot of etcd, whose old history has gaps.
     COPYING,
@@ -28,9 +29,9 @@ public record Following(
     FOLLOWING,
     /// The cut-over has begun, so etcd may refuse writes.
     PAUSED,
-    /// The group has everything, and etcd is being stopped.
+    /// The group has all changes of etcd, and etcd is being stopped.
     STOPPING,
-    /// The group serves clients. No phase follows.
+    /// The migration is complete, and the group serves clients. No phase follows.
     OPEN;
 
     static final Codec<Phase> CODEC =
@@ -45,7 +46,7 @@ public record Following(
               }
             });
 
-    /// Whether the group refuses clients.
+    /// Whether a group in this phase refuses clients.
     public boolean isClosed() {
       return this != NONE && this != OPEN;
     }
@@ -118,13 +119,14 @@ public record Following(
 
   public static final RecordType<Following> RECORD = RecordType.of(MetaKey.FOLLOWING, CODEC);
 
-  /// The state after a change that is allowed.
+  /// Returns the state after a change of phase. The caller has checked that the change is allowed.
   public Following after(PhaseChange change) {
     return new Following(
         change.phase(), change.nextToken(), change.source(), position, sourceRevision, reports);
   }
 
-  /// The state after a part that is allowed.
+  /// Returns the state after a part of etcd's changes was applied. The caller has checked that the
+  /// part is allowed.
   public Following after(FeedPart part) {
     return new Following(
         phase,

@@ -50,9 +50,9 @@ public record Position(long revision, int sub) implements Comparable<Position> {
     return compareTo(other) > 0;
   }
 
-  /// Whether this change comes directly after another position, so that no change can be missing
-  /// between them. This relies on etcd having at least one change in each revision, and numbering
-  /// the changes of a revision from 0.
+  /// Whether the change at this position comes directly after `other`, so that no change can be
+  /// missing between them. This relies on etcd having at least one change in each revision, and
+  /// numbering the changes of a revision from 0.
   boolean directlyFollows(Position other) {
     return revision == other.revision
         ? sub - 1 == other.sub

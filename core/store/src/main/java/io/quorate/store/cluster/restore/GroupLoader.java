@@ -17,21 +17,23 @@ import io.quorate.store.storage.mvcc.RevisionFloor;
 import io.quorate.store.storage.mvcc.RevisionGap;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the store of a restored group with [LoadPart]s. Each part takes effect once, and none
-/// after the last. In a restored cluster, it also advances a store to its [RevisionFloor].
+/// Fills the store of a restored group with [LoadPart]s. Each part takes effect once, and no part
+/// takes effect after the final one. In a restored cluster, this class also advances a store to its
+/// [RevisionFloor].
 public final class GroupLoader {
   public static final Subject<GroupLoader> SUBJECT =
       new Subject<>(GroupLoader.class, GroupLoader::new);
 
-  /// Needs no authority, because no client sees its effect before the restore is finished.
+  /// The command that loads one part of a snapshot. It needs no authority, because no client sees
+  /// its effect before the restore is finished.
   public static final CommandType LOAD_PART =
       SUBJECT
           .ofNodes(31, "LoadPart", LoadPart.CODEC::decode)
           .withKeys(LoadPart.class)
           .changes(GroupLoader::apply);
 
-  /// Ends the open [RevisionGap] of a restored cluster's store. The request is the floor. Only the
-  /// first such command takes effect.
+  /// The command that ends the open [RevisionGap] of a restored cluster's store. Its request is the
+  /// revision floor, at which the revisions continue. Only the first such command takes effect.
   public static final CommandType CONTINUE_AT =
       SUBJECT.ofNodes(44, "ContinueAtFloor", Command::number).runs(GroupLoader::continueAt);
 
@@ -98,12 +100,13 @@ public final class GroupLoader {
     return progress;
   }
 
-  /// Whether a part is a repetition.
+  /// Whether a part is a repetition: the store has loaded it already, or the restore is complete.
   public boolean has(LoadPart part) {
     return progress.isComplete() || part.index() < progress.parts();
   }
 
-  /// Whether a part continues the history of a store with this newest revision.
+  /// Whether a part is the next one to load, and continues the history of a store whose newest
+  /// revision is `newest`.
   private boolean isNext(LoadPart part, long newest) {
     long mod = newest;
     int sub = progress.lastSub();
@@ -119,8 +122,10 @@ public final class GroupLoader {
     return part.index() == progress.parts() && (end == null || end.revisions().newest() >= mod);
   }
 
-  /// @param part has passed [#isNext]
-  /// @return the revisions afterwards
+  /// Writes the leases and key changes of a part to the store.
+  ///
+  /// @param part a part that has passed [#isNext]
+  /// @return the store's revisions afterwards
   private Meta.Revisions load(LoadPart part, Meta.Revisions before) {
     var memtable = context.memtable();
     for (var lease : part.leases()) {

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Answers whether each change of a part is consistent with the previous change of the same key. A
-/// store relies on such a history, and stops if a key is created while it exists.
+/// A query that checks whether each change in a [LoadPart] is consistent with the previous change
+/// of the same key. A store relies on a consistent history: it stops if a key is created while it
+/// exists.
 public record HistoryCheck(LoadPart part) implements Query<Boolean> {
   @Override
   public @Nullable List<Bytes> keys() {
@@ -29,6 +30,8 @@ public record HistoryCheck(LoadPart part) implements Query<Boolean> {
     return true;
   }
 
+  /// Whether `next` is a possible successor of the previous change of its key.
+  ///
   /// @param before the previous change of the key; null if there is none, or a compaction has
   ///   discarded it
   private static boolean follows(Version next, @Nullable Version before) {

@@ -29,6 +29,8 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
   /// The highest revision with which a store may begin: half of all possible ones.
   public static final long MAX_REVISION = Long.MAX_VALUE / 2;
 
+  /// A lease that a restored group begins with.
+  ///
   /// @param ttlSeconds 0 removes a lease that an earlier item has added
   public record Lease(long id, long ttlSeconds) {
     public static Lease read(WireReader in) throws MalformedException {
@@ -63,7 +65,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return fitsItsKind && !key.isEmpty() && version.sub() >= 0 && version.mod() <= MAX_REVISION;
     }
 
-    /// Adds the change to a store. It must be later than all changes there.
+    /// Adds this change to a store. It must be later than all changes that the store already has.
     public void addTo(ApplyContext context) {
       var keyValue = KeyValues.encode(key, version, value);
       context
@@ -78,11 +80,14 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
     }
   }
 
+  /// The final settings of a restore, which the last part carries.
+  ///
   /// @param revisions the revisions of the complete store
   /// @param markCompacted whether to compact up to the newest revision. This option never compacts
   ///   the log of a machine
   public record End(Meta.Revisions revisions, boolean markCompacted) {
-    /// The end of a restore after which the group's revisions continue at the [RevisionFloor].
+    /// Returns the end of a restore after which the group's revisions continue at the
+    /// [RevisionFloor].
     ///
     /// @param found the revisions of the snapshot
     /// @param highest the highest revision that the group is known to have had
@@ -97,8 +102,9 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return new End(found.bumpedBy(bump, true), bump > 0);
     }
 
-    /// Adapts this end to a cluster's feature level. Below [FeatureLevel#REVISION_FLOOR], a gap is
-    /// replaced by a compaction up to the end of the gap, or beyond.
+    /// Adapts this end of a restore to a cluster's feature level. Below
+    /// [FeatureLevel#REVISION_FLOOR], a gap in the revisions is replaced by a compaction up to the
+    /// end of the gap, or beyond.
     public End forLevel(long level) {
       return FeatureLevel.REVISION_FLOOR.isReachedAt(level) || !revisions.hasGap()
           ? this

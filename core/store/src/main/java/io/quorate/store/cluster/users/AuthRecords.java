@@ -40,18 +40,24 @@ public final class AuthRecords {
 
   /// Receives a changed record.
   interface Writer {
+    /// Stores a record under its key.
+    ///
     /// @param value null to delete the record
     void put(Bytes key, @Nullable Bytes value);
   }
 
   /// Receives a stored record.
   interface Reader {
-    /// @param name its key without the kind
+    /// Reads one stored record.
+    ///
+    /// @param name the record's key without the byte for its kind
     void read(Bytes name, WireReader value) throws MalformedException;
   }
 
   private AuthRecords() {}
 
+  /// Writes a record of users, roles or tokens to the memtable.
+  ///
   /// @param value null to delete the record
   public static void put(Memtable memtable, Bytes key, @Nullable Bytes value) {
     int bytes = key.length() + (value == null ? 0 : value.length());
@@ -71,7 +77,7 @@ public final class AuthRecords {
     return out.toBytes();
   }
 
-  /// Passes on all stored records of a kind.
+  /// Passes each stored record of the given kind to `reader`.
   static void read(EngineView view, int kind, Reader reader) {
     var from = MetaKey.AUTH.with(key(kind, Bytes.EMPTY));
     try (var stored = RECORDS.scan(view, from, MetaKey.AUTH.with(key(kind + 1, Bytes.EMPTY)))) {

@@ -27,14 +27,14 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     void onMinVersion();
   }
 
-  /// The groups of the cluster.
+  /// Looks up the groups of the cluster by number or by name.
   public interface Groups {
     boolean exists(int group);
 
     OptionalInt numberOf(String name);
   }
 
-  /// Gives the groups as they are now.
+  /// Supplies the current groups of the cluster.
   public interface GroupSource {
     Groups groups();
   }
@@ -75,7 +75,8 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     return Math.max(minVersion, policy.version());
   }
 
-  /// Why a command must have no effect; null if it may be applied.
+  /// Returns why a command's authority is insufficient, so that the command must have no effect;
+  /// null if it may be applied.
   ///
   /// @param action the keys and leases that the command names
   public @Nullable Failure refusal(Command command, Action action) {
@@ -96,7 +97,8 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     return isAllowed ? null : Failure.PERMISSION_DENIED;
   }
 
-  /// Why a lease must not be renewed; null if it may.
+  /// Returns why a caller with this authority must not renew a lease; null if the renewal is
+  /// allowed.
   public @Nullable Failure refusalToRenew(long lease, Authority authority) {
     if (authority.version() < minVersion()) {
       return Failure.POLICY_CHANGED;

@@ -29,6 +29,8 @@ public record Permission(int group, Type type, Bytes key, Bytes rangeEnd) {
       return number;
     }
 
+    /// Returns the type with the given number in etcd's API.
+    ///
     /// @throws MalformedException if no type has this number
     public static Type of(int number) throws MalformedException {
       for (var type : values()) {
@@ -56,12 +58,12 @@ public record Permission(int group, Type type, Bytes key, Bytes rangeEnd) {
     return KeyRange.of(key, rangeEnd);
   }
 
-  /// Whether it names at least one key (etcd-A11).
+  /// Whether this permission covers at least one key (etcd-A11).
   public boolean isValid() {
     return !key.isEmpty() && !keys().isEmpty();
   }
 
-  /// The same permission in another group.
+  /// Returns a copy of this permission that applies to another group.
   public Permission in(int other) {
     return new Permission(other, type, key, rangeEnd);
   }

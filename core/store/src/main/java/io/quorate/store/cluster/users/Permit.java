@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param user null if authentication is off, or if the call needs no user
 public record Permit(long version, @Nullable User user, Rights rights) {
-  /// A client of a cluster that never had users.
+  /// The permit of a client of a cluster that never had users.
   public static final Permit ANONYMOUS = new Permit(0, null, Rights.ROOT);
 
-  /// @param namesLease whether the command needs the ranges that the user may write in the group
+  /// Returns the authority that this caller's commands carry in a group.
+  ///
+  /// @param namesLease whether the command names a lease, and so needs the ranges that the user may
+  ///   write in the group
   public Authority authority(int group, boolean namesLease) {
     if (user == null) {
       return version == 0 ? Authority.ANONYMOUS : new Authority(version, 0, false, List.of());

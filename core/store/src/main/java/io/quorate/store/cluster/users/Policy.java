@@ -82,7 +82,8 @@ public final class Policy {
         (home, value) -> open((int) new WireReader(home).u64()).version = value.u64());
   }
 
-  /// Rises with each change; 0 before the first one.
+  /// Returns the version of the policy, which rises with each change. It is 0 before the first
+  /// change.
   public long version() {
     return version;
   }
@@ -94,7 +95,8 @@ public final class Policy {
     return Math.max(cluster.version, tenant == null ? 0 : tenant.version);
   }
 
-  /// The users and roles of a home group; empty for a group that is nobody's home.
+  /// Returns the tenant (the users and roles) whose home is the given group. The tenant is empty if
+  /// no user has that group as home.
   public Tenant tenant(int home) {
     return requireNonNullElseGet(tenants.get(home), Tenant::new);
   }
@@ -224,9 +226,11 @@ public final class Policy {
             || (changed.equals(author) && change instanceof ChangePassword));
   }
 
-  // Commands
+  // The methods below apply the commands that change the policy.
 
-  /// @param home see [#homeOf]
+  /// Applies a change of users, roles or the state of authentication.
+  ///
+  /// @param home the home group of the tenant that the change concerns: see [#homeOf]
   /// @param isGroup returns whether a group exists
   /// @return the failure; null if the change has taken effect
   public @Nullable Failure change(PolicyChange change, int home, IntPredicate isGroup) {
@@ -285,8 +289,9 @@ public final class Policy {
             new User(name, version + 1, password, version + 1, List.of(), home, isOfTenant));
   }
 
-  /// Control characters are refused in a tenant's names, because the tenant could use them to forge
-  /// lines in the lists that the cluster's `root` reads.
+  /// Whether a name contains a control character. Control characters are refused in a tenant's
+  /// names, because the tenant could use them to forge lines in the lists that the cluster's `root`
+  /// reads.
   private static boolean hasControlCharacter(String name) {
     return name.chars().anyMatch(Character::isISOControl);
   }
@@ -415,7 +420,8 @@ public final class Policy {
     return user.home() > User.NO_HOME && user.home() != group ? Failure.SECOND_HOME : null;
   }
 
-  /// Makes a group the home of a user. An earlier owner loses it.
+  /// Makes a user the owner of a group, which becomes that user's home. An earlier owner loses the
+  /// group.
   ///
   /// @param name empty for no owner
   /// @return the failure; null if the change has taken effect
@@ -432,6 +438,8 @@ public final class Policy {
     return hasChanged || user != null ? changed() : null;
   }
 
+  /// Sets the home of each owner to [User#LOST_HOME] if `isLost` accepts that owner's home group.
+  ///
   /// @return whether a user has lost a home
   private boolean loseHomes(IntPredicate isLost) {
     var losers =
@@ -463,7 +471,7 @@ public final class Policy {
     }
   }
 
-  /// Ends the permissions, homes and tenants of groups that do not exist any more.
+  /// Removes the permissions, homes and tenants of groups that no longer exist.
   public void keepGroups(IntPredicate isGroup) {
     boolean hasChanged = loseHomes(isGroup.negate());
     for (int home : List.copyOf(tenants.keySet())) {
@@ -521,13 +529,13 @@ public final class Policy {
         : Failure.TOO_MANY_LOGOUTS;
   }
 
-  /// The users whose tokens count for the same limit as those of this user.
+  /// Returns the users whose tokens count toward the same limit as the tokens of the given user.
   private Collection<String> sharingTokens(String name) {
     var user = users.get(name);
     return user != null && user.home() > User.NO_HOME ? tenant(user.home()).users : List.of(name);
   }
 
-  // Records
+  // The methods below store users and roles, and keep track of their sizes.
 
   private @Nullable Failure putIfSmall(User user) {
     var failure = refusalToGrow(user.home(), User.CODEC, users.get(user.name()), user);
@@ -565,8 +573,8 @@ public final class Policy {
     return record == null ? 0 : OVERHEAD + codec.encode(record).length();
   }
 
-  /// The tenant of a home, which is created if necessary. Without a home, returns the cluster's
-  /// part of the policy.
+  /// Returns the tenant of a home group, and creates it if necessary. If `home` names no group,
+  /// returns the cluster's part of the policy.
   private Tenant open(int home) {
     return home <= User.NO_HOME ? cluster : tenants.computeIfAbsent(home, _ -> new Tenant());
   }
@@ -630,7 +638,7 @@ public final class Policy {
     return AuthRecords.key(AuthRecords.TENANT, AuthRecords.number(home));
   }
 
-  /// Raises the version, for a change that concerns the whole cluster.
+  /// Raises the version of the policy after a change that concerns the whole cluster.
   ///
   /// @return null, which means success
   private @Nullable Failure changed() {
@@ -648,7 +656,8 @@ public final class Policy {
     state.varint(version);
     state.bool(isEnabled);
     if (cluster.version != version) {
-      state.varint(cluster.version); // only from FeatureLevel.REVISION_FLOOR on
+      // this field is written only from FeatureLevel.REVISION_FLOOR on
+      state.varint(cluster.version);
     }
     records.put(AuthRecords.key(AuthRecords.STATE, Bytes.EMPTY), state.toBytes());
     return null;
@@ -660,7 +669,7 @@ public final class Policy {
     changed();
   }
 
-  /// Writes everything, to compare replicas.
+  /// Writes the whole policy, so that the states of replicas can be compared.
   void write(WireWriter out) {
     out.varint(version);
     out.bool(isEnabled);

@@ -15,12 +15,16 @@ public sealed interface PolicyChange {
 
   record Disable() implements PolicyChange {}
 
-  /// @param password its bcrypt hash; null for none
+  /// Adds a user.
+  ///
+  /// @param password the bcrypt hash of the user's password; null for none
   record AddUser(String name, @Nullable String password) implements PolicyChange {}
 
   record DeleteUser(String name) implements PolicyChange {}
 
-  /// @param password its bcrypt hash
+  /// Changes the password of a user.
+  ///
+  /// @param password the bcrypt hash of the new password
   record ChangePassword(String name, String password) implements PolicyChange {}
 
   record GrantRole(String user, String role) implements PolicyChange {}
@@ -33,7 +37,9 @@ public sealed interface PolicyChange {
 
   record GrantPermission(String role, Permission permission) implements PolicyChange {}
 
-  /// @param permission its type does not matter
+  /// Takes a permission away from a role.
+  ///
+  /// @param permission identifies the group and the keys; its type does not matter
   record RevokePermission(String role, Permission permission) implements PolicyChange {}
 
   /// The name of the user whom the change concerns; null if it concerns none.

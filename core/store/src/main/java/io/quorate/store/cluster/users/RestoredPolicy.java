@@ -17,8 +17,9 @@ public final class RestoredPolicy {
     this.engine = engine;
   }
 
-  /// Keeps the users and roles of a snapshot. Ends its tokens, and removes its minimum version, the
-  /// owners of its sessions, and the permissions in groups that are not restored.
+  /// Adapts the policy of a restored snapshot. Keeps its users and roles, but removes its tokens,
+  /// its minimum version, the owners of its sessions, and the permissions in groups that are not
+  /// restored.
   ///
   /// @return whether there is a policy. If so, the store needs the feature level of users
   public static boolean fromSnapshot(Engine engine, IntPredicate isRestored) {
@@ -35,7 +36,8 @@ public final class RestoredPolicy {
       return false;
     }
     policy.keepGroups(isRestored);
-    policy.set(policy.version() + 1, policy.isEnabled()); // outdates signed tokens
+    // the higher version invalidates earlier signed tokens
+    policy.set(policy.version() + 1, policy.isEnabled());
     restored.write();
     return true;
   }

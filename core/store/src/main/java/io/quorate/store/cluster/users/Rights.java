@@ -17,17 +17,17 @@ public final class Rights {
 
   private final boolean isRoot;
 
-  /// As in [User#home].
+  /// The number of the user's home group, as in [User#home].
   private final int home;
 
   private final boolean isAdministrator;
 
-  /// By the number of the group.
+  /// The keys that the user may read and write, by the number of the group.
   private final Map<Integer, KeySet> readable;
 
   private final Map<Integer, KeySet> writable;
 
-  /// The rights of the administrator of a home.
+  /// Creates the rights of an administrator of the given home group.
   Rights(int home) {
     this.isAdministrator = true;
     this.isRoot = false;

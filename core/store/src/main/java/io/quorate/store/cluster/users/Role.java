@@ -20,7 +20,7 @@ public record Role(String name, List<Permission> permissions, int home) {
             out.string(role.name);
             out.list(role.permissions, Permission.CODEC::write);
             if (role.home != User.NO_HOME) {
-              out.u32(role.home); // only from FeatureLevel.REVISION_FLOOR on
+              out.u32(role.home); // this field is written only from FeatureLevel.REVISION_FLOOR on
             }
           },
           in ->
@@ -42,7 +42,8 @@ public record Role(String name, List<Permission> permissions, int home) {
     return name.equals(home == User.NO_HOME ? ROOT : Tenant.fullName(ROOT, Tenant.groupOf(name)));
   }
 
-  /// The same role after one group has taken the place of another.
+  /// Returns this role with its home and its permissions moved from the group `from` to the group
+  /// `to`, which replaces it.
   Role moved(int from, int to) {
     var moved = permissions.stream().map(each -> each.group() == from ? each.in(to) : each);
     return new Role(name, moved.toList(), home == from ? to : home);

@@ -20,18 +20,20 @@ public final class Tenant {
   /// Maximum size of the full name of a tenant's user, which each of its tokens repeats.
   public static final int MAX_NAME_BYTES = 256;
 
-  /// The names of the users, including the owner.
+  /// The names of the tenant's users, including its owner.
   final SortedSet<String> users = new TreeSet<>();
 
   final SortedSet<String> roles = new TreeSet<>();
 
-  /// Caches the rights of the users who have called since the last change, by their lists of roles.
+  /// Caches the rights of the users who have made a call since the last change of this part of the
+  /// policy, by their lists of roles.
   final Map<List<String>, Rights> rights = new LinkedHashMap<>();
 
-  /// The size of the users and roles. The owner's size counts towards the cluster's part instead.
+  /// The size of this tenant's users and roles. The size of the owner counts towards the cluster's
+  /// part of the policy instead.
   long bytes;
 
-  /// The version of the last change of this part.
+  /// The policy version of the last change to this part of the policy.
   long version;
 
   /// The full names of the users, and the name of the owner.
@@ -54,7 +56,7 @@ public final class Tenant {
     return name.isEmpty() || groupOf(name).equals(group) ? name : name + "@" + group;
   }
 
-  /// The reverse of [#fullName].
+  /// Removes the suffix `@group` from a full name. This reverses [#fullName].
   public static String shortName(String name, String group) {
     var bare = groupOf(name).equals(group) ? name.substring(0, name.lastIndexOf('@')) : name;
     return fullName(bare, group).equals(name) ? bare : name;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// @param owner null if the group has none
 /// @param users without the owner
 public record TenantUsers(String group, @Nullable User owner, List<User> users, List<Role> roles) {
-  /// Each record has a length of its own, because its last fields are optional.
+  /// The codec of a tenant's records. Each user and role is prefixed with its length, because its
+  /// last fields are optional.
   public static final Codec<TenantUsers> CODEC =
       Codec.of(
           (all, out) -> {
@@ -28,7 +29,7 @@ public record TenantUsers(String group, @Nullable User owner, List<User> users, 
                   in.list(1, from -> User.CODEC.decode(from.bytes())),
                   in.list(1, from -> Role.CODEC.decode(from.bytes()))));
 
-  /// Picks the records of a home from those of the cluster.
+  /// Selects the users and roles of one home group from all those of the cluster.
   public static TenantUsers of(String group, int home, List<User> users, List<Role> roles) {
     var own = users.stream().filter(user -> user.home() == home).toList();
     return new TenantUsers(

@@ -3,7 +3,8 @@ package io.quorate.store.cluster.users;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 
-/// A login. The token itself is not stored, so the data of a cluster do not reveal it.
+/// The stored record of a login. It has only a hash of the token, so the data of a cluster do not
+/// reveal the token itself.
 ///
 /// @param hash the token's SHA-256
 /// @param expiresMillis by the wall clock of the node that issued or last extended it

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// A set of tokens of all users. It holds either the valid random tokens, or the tokens that were
 /// logged out.
 public final class Tokens {
-  /// The limit for a user without a home, and for all users of a home together.
+  /// The maximum number of tokens of a user without a home, and of all users of one home together.
   static final int MAX_PER_USER = 10_000;
 
   /// The maximum number of expired tokens that one login or logout deletes.
@@ -35,7 +35,9 @@ public final class Tokens {
   private final Map<String, TreeSet<Token>> byUser = new TreeMap<>();
   private long additions;
 
-  /// @param kind the kind of their records
+  /// Loads a set of tokens from the engine.
+  ///
+  /// @param kind the kind of [AuthRecords] in which these tokens are stored
   Tokens(EngineView stored, AuthRecords.Writer records, int kind) {
     this.kind = kind;
     this.records = records;
@@ -47,12 +49,13 @@ public final class Tokens {
     return byHash.get(hash);
   }
 
-  /// Rises with each token that is added.
+  /// Returns a counter that rises with each token that is added.
   public long additions() {
     return additions;
   }
 
-  /// Adds a token. At the limit, the user with the most tokens loses the one that expires first.
+  /// Adds a token. If the users who share a limit have reached it, the one with the most tokens
+  /// loses the token that expires first.
   ///
   /// @param sharing the users who share the limit
   void issue(Token token, long nowMillis, Collection<String> sharing) {

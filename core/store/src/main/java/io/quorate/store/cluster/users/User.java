@@ -26,7 +26,8 @@ public record User(
     boolean isTenantUser) {
   public static final int NO_HOME = 0;
 
-  /// The home was deleted, or has another owner now. The user's calls reach no group.
+  /// The value of `home` for a user whose home group was deleted, or has another owner now. The
+  /// calls of such a user reach no group.
   public static final int LOST_HOME = -1;
 
   /// The user that must exist while authentication is on.
@@ -44,10 +45,10 @@ public record User(
             out.varint(user.passwordVersion);
             out.strings(user.roles);
             if (user.home != NO_HOME) {
-              out.u32(user.home); // only from FeatureLevel.HOMES on
+              out.u32(user.home); // this field is written only from FeatureLevel.HOMES on
             }
             if (user.isTenantUser) {
-              out.bool(true); // only from FeatureLevel.REVISION_FLOOR on
+              out.bool(true); // this field is written only from FeatureLevel.REVISION_FLOOR on
             }
           },
           in ->
@@ -120,7 +121,7 @@ public record User(
     return new User(name, id, password, passwordVersion, left, home, isTenantUser);
   }
 
-  /// Leaves out the password's hash.
+  /// Describes the user without the hash of the password.
   @Override
   public String toString() {
     return "User[name=" + name + ", id=" + id + ", roles=" + roles + "]";

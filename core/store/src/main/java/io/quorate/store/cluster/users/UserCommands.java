@@ -25,7 +25,7 @@ public final class UserCommands {
           .ofNodes(35, "ExtendToken", Token.CODEC::decode)
           .runs((users, token) -> users.policy().tokens().extend(token));
 
-  /// Needs [io.quorate.base.FeatureLevel#REVISION_FLOOR].
+  /// The command that invalidates a token. It needs [io.quorate.base.FeatureLevel#REVISION_FLOOR].
   public static final CommandType LOG_OUT =
       SUBJECT
           .ofNodes(47, "LogOut", Token.Logout.CODEC::decode)

@@ -12,10 +12,10 @@ import java.util.List;
 /// @param node the id of the node with the problem; clients may use any number
 /// @param type [#NO_SPACE], [#CORRUPT], or any other number that a client used
 public record Alarm(long node, long type) implements Comparable<Alarm> {
-  /// The storage of a node has reached its quota.
+  /// The type of the alarm that says that the storage of a node has reached its quota.
   public static final long NO_SPACE = 1;
 
-  /// Replicas contain different data.
+  /// The type of the alarm that says that replicas contain different data.
   public static final long CORRUPT = 2;
 
   private static final Comparator<Alarm> ORDER =
@@ -33,12 +33,13 @@ public record Alarm(long node, long type) implements Comparable<Alarm> {
               })
           .list(16);
 
-  /// Whether nodes raise alarms of this type.
+  /// Whether this alarm has one of the types that nodes raise, rather than a number that a client
+  /// has chosen.
   public boolean isKnown() {
     return type == NO_SPACE || type == CORRUPT;
   }
 
-  /// The name in etcd's API.
+  /// Returns the name of this alarm's type in etcd's API.
   public String name() {
     return type == NO_SPACE ? "NOSPACE" : type == CORRUPT ? "CORRUPT" : "UNKNOWN";
   }

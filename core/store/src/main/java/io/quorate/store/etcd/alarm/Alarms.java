@@ -28,11 +28,12 @@ public final class Alarms implements Subject.Digested {
   public static final CommandType CHANGE =
       SUBJECT.ofClients(8, "Alarm", ChangeAlarm::read).answers(Alarms::change);
 
-  /// A record's key contains the whole alarm, so its value is empty.
+  /// The stored records of the alarms. A record's key contains the whole alarm, so its value is
+  /// empty.
   private static final RecordType<Boolean> RECORDS =
       RecordType.of(MetaKey.ALARM, Codec.of((_, _) -> {}, _ -> true));
 
-  /// The nodes of the cluster.
+  /// Checks whether a node belongs to the cluster.
   public interface Nodes {
     boolean contains(long node);
   }
@@ -58,7 +59,7 @@ public final class Alarms implements Subject.Digested {
         memtable, MetaKey.ALARM.with(alarm.type(), alarm.node()), isRaised ? true : null, 0);
   }
 
-  /// Ordered by type and node.
+  /// Returns the active alarms, ordered by type and node.
   public List<Alarm> raised() {
     return List.copyOf(raised);
   }
@@ -71,12 +72,13 @@ public final class Alarms implements Subject.Digested {
     return !isRaised(Alarm.NO_SPACE);
   }
 
-  /// Whether all writes are rejected.
+  /// Whether a `CORRUPT` alarm is active, so that all writes are rejected.
   public boolean isCorrupt() {
     return isRaised(Alarm.CORRUPT);
   }
 
-  /// Whether the data of a node differ from those of the majority.
+  /// Whether a `CORRUPT` alarm says that the data of the given node differ from those of the
+  /// majority.
   public boolean isCorrupt(long node) {
     return !raised.isEmpty() && raised.contains(new Alarm(node, Alarm.CORRUPT));
   }

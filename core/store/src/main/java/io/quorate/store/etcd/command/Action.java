@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each action implements one of four kinds: [Writing], [OfPart], [Naming] or [Loading].
 public sealed interface Action {
-  /// Stands for a request that is malformed, or that names neither a key nor an existing lease.
+  /// The action of a request that is malformed, or that names neither a key nor an existing lease.
   Action NONE = new Naming() {};
 
   /// The action of a decoded request; [#NONE] if the request is no action.
@@ -22,7 +22,7 @@ public sealed interface Action {
     return request instanceof Action action ? action : NONE;
   }
 
-  /// Reports the keys that are read when it is applied.
+  /// Reports to `reads` the keys that this action reads when it is applied.
   void declareReads(Reads reads);
 
   /// Adds the leases that the action revokes, or to which it may attach keys or a session. The id 0
@@ -36,7 +36,8 @@ public sealed interface Action {
     throw new IllegalArgumentException("no lock stops " + getClass().getName());
   }
 
-  /// The leases that its sender must be allowed to use.
+  /// Returns the leases that this action names. The sender of the command must be allowed to use
+  /// them.
   default Set<Long> namedLeases() {
     var leases = new TreeSet<Long>();
     declareLeases(leases);
@@ -52,10 +53,10 @@ public sealed interface Action {
 
     void keysOf(long lease);
 
-    /// The live version of a key, without its value.
+    /// Declares that the action reads the live version of a key, but not its value.
     void versionOf(Bytes key);
 
-    /// The live version of a key, with its value.
+    /// Declares that the action reads the live version of a key and its value.
     void valueOf(Bytes key);
   }
 

@@ -14,7 +14,8 @@ import io.quorate.store.storage.memtable.LayeredKeys;
 import io.quorate.store.storage.memtable.Memtable;
 import org.jspecify.annotations.Nullable;
 
-/// What a [Subject] works with: the storage, the other subjects, and the command that is applied.
+/// The environment in which a [Subject] applies commands: the storage, the other subjects, and the
+/// command that is being applied.
 ///
 /// A subject may look up the subjects that are opened before it. If it needs a subject that is
 /// opened later, it declares an interface, and the later subject provides the implementation.
@@ -44,6 +45,8 @@ public final class ApplyContext {
   /// the whole entry is applied.
   private long entryResponseBytes;
 
+  /// Creates the context of a store's state.
+  ///
   /// @param observers the store's observers. They outlive this state, which an image may replace
   public ApplyContext(Storage storage, Registry observers) {
     this.storage = storage;
@@ -51,7 +54,8 @@ public final class ApplyContext {
     this.kind = GroupKind.of(keys(), storage.featureLevel());
   }
 
-  /// A subject, or a part that a subject provides.
+  /// Returns the open subject of the given class, or the implementation that a subject provides for
+  /// the given interface.
   public <T> T get(Class<T> type) {
     var part = parts.find(type);
     if (part == null) {
@@ -71,7 +75,7 @@ public final class ApplyContext {
     return observers;
   }
 
-  // The state
+  // The methods below give access to the store's state.
 
   public Storage storage() {
     return storage;
@@ -82,7 +86,8 @@ public final class ApplyContext {
     return storage.layers().engine().engine();
   }
 
-  /// Receives the changes of the command. Do not keep it, because a write may replace it.
+  /// Returns the memtable that receives the changes of the current command. Do not keep it, because
+  /// a write may replace it.
   public Memtable memtable() {
     return storage.layers().memtables().active();
   }
@@ -124,7 +129,7 @@ public final class ApplyContext {
     kind = GroupKind.TREE;
   }
 
-  // The command
+  // The methods below concern the command that is being applied.
 
   public void onCommandStart(Command next, boolean responseNeeded) {
     command = next;
@@ -148,12 +153,14 @@ public final class ApplyContext {
     return requireNonNull(command);
   }
 
-  /// The position of the command in the log. It is the same on all replicas.
+  /// Returns the position in the log of the command that is being applied. It is the same on all
+  /// replicas.
   public long position() {
     return storage.layers().flusher().commandPosition();
   }
 
-  /// Whether a local caller waits for the response, or a session stores it.
+  /// Whether the response to the current command is needed, because a local caller waits for it or
+  /// a session stores it.
   public boolean isResponseNeeded() {
     return isResponseNeeded;
   }

@@ -18,8 +18,9 @@ public record Authority(long version, long user, boolean isRoot, List<KeyRange> 
 
   private static final long MAX_RANGE_BYTES = 256 << 10;
 
-  /// The encoding starts with a number: twice the policy's version, plus one if a user follows.
-  /// [#NODE] is just 1. Releases that do not support users ignore this number.
+  /// The codec of an authority. The encoding starts with a number: twice the policy's version, plus
+  /// one if a user follows. [#NODE] is just 1. Releases that do not support users ignore this
+  /// number.
   public static final Codec<Authority> CODEC =
       Codec.of(
           (authority, out) -> {
@@ -50,7 +51,7 @@ public record Authority(long version, long user, boolean isRoot, List<KeyRange> 
     return user != 0 && !isRoot;
   }
 
-  /// Whether its ranges would make commands too large.
+  /// Whether the writable ranges of this authority would make a command too large.
   public boolean isTooLarge() {
     long size = 0;
     for (var range : writable) {

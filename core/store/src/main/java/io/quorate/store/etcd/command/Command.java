@@ -21,7 +21,7 @@ public record Command(
     Authority authority,
     Bytes request) {
 
-  /// A command of a cluster that never had users.
+  /// Creates a command with the anonymous authority, as in a cluster that never had users.
   public Command(CommandType type, long session, long sequence, long acknowledged, Bytes request) {
     this(type, session, sequence, acknowledged, Authority.ANONYMOUS, request);
   }
@@ -74,7 +74,7 @@ public record Command(
     return Bytes.of(out.array(), 0, out.length());
   }
 
-  /// The length of its encoding in a cluster that never had users.
+  /// Returns the length that this command's encoding would have in a cluster that never had users.
   public int lengthWithoutUser() {
     return 2 + lengthOf(session) + lengthOf(sequence) + lengthOf(acknowledged) + request.length();
   }
@@ -88,7 +88,9 @@ public record Command(
     return command.length() > 1 && command.at(1) != 0;
   }
 
-  /// @param type the type that the first byte names
+  /// Decodes a command whose type is already known.
+  ///
+  /// @param type the type that the first byte of `bytes` names
   public static Command decode(CommandType type, Bytes bytes) throws MalformedException {
     var in = new WireReader(bytes.from(1));
     return new Command(

@@ -17,17 +17,19 @@ public final class CommandType {
     this.row = row;
   }
 
-  /// The first byte of its commands. It must never change.
+  /// Returns the number that identifies this type as the first byte of an encoded command. It must
+  /// never change.
   public int number() {
     return row.number;
   }
 
-  /// Its name in metrics, which is the name in etcd if etcd has the command.
+  /// Returns the name of this type in metrics, which is the name in etcd if etcd has the command.
   public String label() {
     return row.label;
   }
 
-  /// Whether a client's call can cause such a command. If so, its [Authority] is checked.
+  /// Whether a client's call can cause a command of this type. If so, the command's [Authority] is
+  /// checked.
   public boolean mayComeFromClients() {
     return row.mayComeFromClients;
   }
@@ -37,6 +39,8 @@ public final class CommandType {
     return kind.isAssignableFrom(row.actionClass);
   }
 
+  /// Decodes the request of a command of this type.
+  ///
   /// @return null if the request is malformed
   @Nullable Object decode(Bytes request) {
     try {
@@ -51,7 +55,9 @@ public final class CommandType {
     }
   }
 
-  /// @param request comes from [Command#decodedRequest]
+  /// Applies a command of this type with its handler.
+  ///
+  /// @param request the result of [Command#decodedRequest]
   public Outcome apply(ApplyContext context, @Nullable Object request) {
     return request == null
         ? new Outcome.Failed(Failure.MALFORMED_REQUEST)

@@ -5,16 +5,17 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Keys;
 
-/// What the keys of a group stand for. It follows from marker keys, so images and snapshots carry
-/// it.
+/// The kind of a group, which determines the meaning of its keys. The kind follows from marker
+/// keys, so images and snapshots carry it.
 public enum GroupKind {
-  /// Keys as in etcd.
+  /// The group holds ordinary keys, as in etcd.
   PLAIN,
 
-  /// The znodes of ZooKeeper's clients. A group that is a tree never changes its kind.
+  /// The group's keys are the znodes of ZooKeeper's clients. A group that is a tree never changes
+  /// its kind.
   TREE,
 
-  /// The log of a user's state machine, see [MachineHead].
+  /// The group is the log of a user's state machine: see [MachineHead].
   MACHINE_LOG;
 
   public static final Bytes TREE_MARK = Bytes.utf8("quorate/zookeeper");

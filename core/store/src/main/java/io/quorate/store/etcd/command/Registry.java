@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Objects by their class: at most one for each.
+/// A map from classes to objects, which holds at most one object for each class.
 public final class Registry {
   private final Map<Class<?>, Object> objects = new LinkedHashMap<>();
 
@@ -17,7 +17,8 @@ public final class Registry {
     return type.cast(objects.get(type));
   }
 
-  /// Passes the object of a class to an action, if there is one.
+  /// Runs an action on the object that is registered for a class. Does nothing if there is no such
+  /// object.
   public <T> void tell(Class<T> type, Consumer<T> action) {
     var object = find(type);
     if (object != null) {

@@ -28,9 +28,9 @@ public final class Subject<S> {
     R decode(Bytes request) throws MalformedException;
   }
 
-  /// A subject whose state counts when replicas are compared.
+  /// A subject whose state is part of the digest by which replicas are compared.
   public interface Digested {
-    /// Writes all of that state.
+    /// Writes the subject's whole state, as input for the digest that compares replicas.
     void write(WireWriter out);
   }
 
@@ -42,13 +42,15 @@ public final class Subject<S> {
   private final Function<ApplyContext, S> opener;
   private final List<CommandType> commands = new ArrayList<>();
 
+  /// Declares a subject whose state has the given class.
+  ///
   /// @param opener loads the state from [ApplyContext#stored]
   public Subject(Class<S> type, Function<ApplyContext, S> opener) {
     this.type = type;
     this.opener = opener;
   }
 
-  /// Loads the state, and adds it to a context.
+  /// Loads the subject's state, and registers it in a context.
   public S open(ApplyContext context) {
     var state = opener.apply(context);
     context.provide(type, state);
@@ -69,7 +71,7 @@ public final class Subject<S> {
     return new Row<>(number, label, false, decoder);
   }
 
-  /// The declaration of a command, which ends with its handler.
+  /// A builder for the declaration of a command. Naming the handler completes the declaration.
   ///
   /// @param <R> the decoded request
   public final class Row<R> {
@@ -93,19 +95,19 @@ public final class Subject<S> {
       return this;
     }
 
-    /// Ends the declaration with a handler that returns the outcome.
+    /// Completes the declaration of a command with a handler that returns the outcome.
     public CommandType answers(BiFunction<S, R, Outcome> method) {
       return with((context, request) -> method.apply(context.get(type), request));
     }
 
-    /// Ends the declaration with a handler that returns a failure, or null if the command has taken
-    /// effect.
+    /// Completes the declaration of a command with a handler that returns a failure, or null if the
+    /// command has taken effect.
     public CommandType changes(BiFunction<S, R, @Nullable Failure> method) {
       return with(
           (context, request) -> context.doneUnless(method.apply(context.get(type), request)));
     }
 
-    /// Ends the declaration with a handler that cannot fail.
+    /// Completes the declaration of a command with a handler that cannot fail.
     public CommandType runs(BiConsumer<S, R> method) {
       return changes((state, request) -> {
         method.accept(state, request);
@@ -119,7 +121,7 @@ public final class Subject<S> {
       return commands.getLast();
     }
 
-    @SuppressWarnings("unchecked") // the request comes from this row's decoder
+    @SuppressWarnings("unchecked") // the cast is safe: the request comes from this row's decoder
     Outcome apply(ApplyContext context, Object request) {
       return requireNonNull(handler).apply(context, (R) request);
     }

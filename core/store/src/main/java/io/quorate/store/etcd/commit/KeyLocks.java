@@ -32,10 +32,10 @@ final class KeyLocks {
 
   private final TreeMap<Bytes, TransactionId> written = new TreeMap<>();
 
-  /// Single keys that must not be written.
+  /// The transactions that have read each single key. No other transaction may write these keys.
   private final TreeMap<Bytes, TreeSet<TransactionId>> read = new TreeMap<>();
 
-  /// Ranges that must not be written.
+  /// The ranges that each transaction has read. No other transaction may write to these ranges.
   private final Map<TransactionId, KeySet> readRanges = new TreeMap<>();
 
   private final Map<TransactionId, KeySet> reserved = new TreeMap<>();
@@ -105,6 +105,8 @@ final class KeyLocks {
     }
   }
 
+  /// Returns the owner of a lock that blocks a read of `keys`; null if there is none.
+  ///
   /// @param reader the reading transaction; null if the read is not part of a transaction across
   ///   groups
   @Nullable TransactionId againstRead(KeyRange keys, @Nullable TransactionId reader) {

@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 public record ReadCheck(boolean isUnchanged, List<Long> leases) {
   private static final ReadCheck CHANGED = new ReadCheck(false, List.of());
 
-  /// Scans each key at most once, even if the ranges overlap. It keeps no key, because they may be
-  /// long.
+  /// Checks whether the ranges that a transaction has read are unchanged. The check scans each key
+  /// at most once, even if the ranges overlap. It keeps no key in memory, because keys may be long.
   ///
   /// @param revisions the store's current revisions. A range that was read at a later revision, or
-  ///   at one in the gap, counts as changed, because it is from the history before a restore
+  ///   at one in the gap that a restore has left, counts as changed, because it is from the history
+  ///   before a restore
   public static ReadCheck of(List<SeenRange> reads, Keys now, Meta.Revisions revisions) {
     long expected =
         Math.min(reads.stream().mapToLong(SeenRange::count).sum(), WriteLimits.MAX_READ_KEYS);
@@ -76,14 +77,15 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
       versions.add(version);
     }
 
-    /// The number of keys before a bound; null stands for the end of all keys.
+    /// Returns the number of scanned keys that lie before a bound of a range. A null bound means
+    /// the end of all keys.
     int before(@Nullable Bytes bound) {
       var next = bound == null ? null : positions.ceilingEntry(bound);
       return next == null ? versions.size() : next.getValue();
     }
   }
 
-  /// The disjoint ranges that a check scans.
+  /// Returns the disjoint ranges that the check of these reads has to scan.
   public static List<KeyRange> scannedBy(List<SeenRange> reads) {
     return new KeySet(SeenRange.keysOf(reads)).ranges();
   }
@@ -106,8 +108,8 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
   }
 
   private static boolean mayHaveDeletes(List<SeenRange> reads, StoreView state) {
-    // A single key that existed needs no search, because its revision already shows that it was not
-    // deleted.
+    // A read of a single key that existed needs no search for deletes, because the key's revision
+    // already shows that it was not deleted.
     var open = reads.stream().filter(seen -> seen.count() == 0 || !seen.keys().isSingle()).toList();
     long since = open.stream().mapToLong(SeenRange::revision).min().orElse(Long.MAX_VALUE);
     if (since >= state.revisions().newest()) {

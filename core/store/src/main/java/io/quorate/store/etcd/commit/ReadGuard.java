@@ -12,15 +12,18 @@ public final class ReadGuard implements AutoCloseable {
   final List<KeyRange> keys;
   private final List<ReadGuard> open;
 
-  /// The index in `open`; -1 if it is not listed.
+  /// The index of this guard in the list `open`; -1 if it is not in that list.
   private int index = -1;
 
   private @Nullable TransactionId lockedBy;
 
-  /// The newest revision at which no key was locked yet; 0 if one was locked from the start.
+  /// The newest revision at which none of the guarded keys was locked yet; 0 if one of them was
+  /// locked when the read began.
   private long freeUpTo;
 
-  /// @param open all guards of reads that are not over
+  /// Creates the guard of one read, and adds it to `open` unless a key is locked already.
+  ///
+  /// @param open the guards of all reads that are still running
   ReadGuard(List<KeyRange> keys, @Nullable TransactionId lockedBy, List<ReadGuard> open) {
     this.keys = keys;
     this.lockedBy = lockedBy;
@@ -38,17 +41,18 @@ public final class ReadGuard implements AutoCloseable {
     }
   }
 
-  /// The transaction that invalidates a result of this revision; null if the result is valid.
+  /// Returns the transaction whose lock invalidates a read result from the given revision; null if
+  /// that result is valid.
   public @Nullable TransactionId lockedAt(long revision) {
     return revision <= freeUpTo ? null : lockedBy;
   }
 
-  /// The transaction that has locked a key; null if there is none.
+  /// Returns the transaction that has locked one of the guarded keys; null if there is none.
   public @Nullable TransactionId lockedBy() {
     return lockedBy;
   }
 
-  /// The read is over.
+  /// Stops watching for locks, because the read is over.
   @Override
   public void close() {
     if (index >= 0) {

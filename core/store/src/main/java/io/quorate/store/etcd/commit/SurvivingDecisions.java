@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Ends prepared transactions when only the replicas of one node are left.
+/// Ends the prepared transactions during a recovery in which only the replicas of one node are
+/// left.
 ///
 /// No prepared transaction may outlive such a recovery. The client's session that identifies the
 /// transaction is lost, and a session of the new cluster could get the same id and commit the old

@@ -14,8 +14,8 @@ import java.util.List;
 
 /// The commands for transactions across groups, with their requests.
 public final class TransactionCommands {
-  /// The transactions whose decisions the coordinator can forget, because all participants have
-  /// committed them.
+  /// The codec of a request to forget decisions. It lists the transactions whose decisions the
+  /// coordinator no longer needs, because all participants have committed them.
   public static final Codec<List<TransactionId>> FORGET_CODEC = TransactionId.CODEC.list(20);
 
   public static final Subject<Transactions> SUBJECT =
@@ -43,13 +43,13 @@ public final class TransactionCommands {
           .withKeys(Reserve.class)
           .answers(Transactions::reserve);
 
-  /// Makes the group refuse new transactions. The command fails while other groups still need
-  /// commit decisions that this group has made. The request is the number of the restored group
-  /// that is about to replace this group.
+  /// The command that makes the group refuse new transactions. It fails while other groups still
+  /// need commit decisions that this group has made. The request is the number of the restored
+  /// group that is about to replace this group.
   public static final CommandType SUSPEND =
       SUBJECT.ofNodes(45, "TxnSuspend", Command::number).answers(Transactions::suspend);
 
-  /// Undoes the [#SUSPEND] with the same number.
+  /// The command that undoes the [#SUSPEND] with the same group number.
   public static final CommandType RESUME =
       SUBJECT.ofNodes(46, "TxnResume", Command::number).runs(Transactions::resume);
 

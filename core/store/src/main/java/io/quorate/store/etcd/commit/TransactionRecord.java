@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TransactionRecord {
   TransactionId id();
 
-  /// The transaction has locked keys in this group.
+  /// The record of a transaction that has locked keys in this group.
   sealed interface Holding extends TransactionRecord {
     /// The sequence number up to which the client needs no more answers.
     long acknowledged();
@@ -44,8 +44,8 @@ public sealed interface TransactionRecord {
     }
   }
 
-  /// This group has decided to commit the transaction, and not all participants are known to have
-  /// done so.
+  /// The record that this group, as the coordinator, has decided to commit the transaction, and
+  /// that not all participants are known to have committed it.
   record Committed(TransactionId id, List<PreparedGroup> participants)
       implements TransactionRecord {
     public Committed {
@@ -81,7 +81,7 @@ public sealed interface TransactionRecord {
 
   /// A group in which a transaction is prepared.
   ///
-  /// @param position see [Prepared]
+  /// @param position the log position of the command that prepared it: see [Prepared]
   record PreparedGroup(int group, long position) {
     public static final Codec<List<PreparedGroup>> LIST_CODEC =
         Codec.<PreparedGroup>of(
@@ -161,7 +161,9 @@ public sealed interface TransactionRecord {
 
   RecordType<TransactionRecord> RECORDS = RecordType.of(MetaKey.TRANSACTION, CODEC);
 
-  /// @param record null if the transaction has ended here
+  /// Writes the record of a transaction to the memtable.
+  ///
+  /// @param record null to delete the record, because the transaction has ended in this group
   static void put(Memtable memtable, TransactionId id, @Nullable TransactionRecord record) {
     int bytes = record instanceof Prepared held ? held.part().encodedWrites().length() : 0;
     RECORDS.put(memtable, MetaKey.TRANSACTION.with(TransactionId.CODEC.encode(id)), record, bytes);

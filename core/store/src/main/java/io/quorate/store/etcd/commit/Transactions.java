@@ -124,7 +124,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     locks.remove(held);
   }
 
-  // The state
+  // The methods below query the locks and decisions of transactions.
 
   /// Whether this group has no locks of transactions, and no decisions that other groups still
   /// need.
@@ -152,7 +152,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return holding.get(id);
   }
 
-  /// Whether a transaction is among the [#decisions].
+  /// Whether this group still keeps its [decision][#decisions] to commit the given transaction.
   public boolean hasDecision(TransactionId id) {
     return decisions.containsKey(id);
   }
@@ -175,7 +175,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return locks.againstRead(KeyRange.ALL, null) != null;
   }
 
-  /// Begins a read of the newest state of some keys.
+  /// Returns a guard for a read of the newest state of the given keys. The guard detects whether a
+  /// transaction has locked any of them.
   public ReadGuard guard(List<KeyRange> keys) {
     TransactionId by = null;
     for (int i = 0; by == null && !holding.isEmpty() && i < keys.size(); i++) {
@@ -196,7 +197,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return locks.onLease(id);
   }
 
-  // Commands
+  // The methods below apply the commands of the two-phase commit.
 
   /// Prepares a transaction. The response is the position of the prepare (8 bytes). A transaction
   /// that is prepared already keeps its position.
@@ -266,7 +267,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
         : context.get(Alarms.class).refusal(part.writes());
   }
 
-  /// Whether a part can be committed now: the failure, or null if it can.
+  /// Checks whether this group's part of a transaction can be committed now. Returns the failure,
+  /// or null if it can.
   ///
   /// @param leases receives the leases that the part depends on, and 0 for a key without a lease
   private @Nullable Failure check(TransactionPart part, LongConsumer leases) {
@@ -415,8 +417,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return context.done();
   }
 
-  /// The failure of a transaction in a closed group. During a restore it is a conflict, so that the
-  /// client runs the transaction again and reaches the restored group.
+  /// Returns the failure that a new transaction gets in a closed group. During a restore it is a
+  /// conflict, so that the client runs the transaction again and reaches the restored group.
   private Failure whyClosed() {
     return successor() == 0 ? Failure.GROUP_NOT_FOUND : Failure.TRANSACTION_CONFLICT;
   }
@@ -424,7 +426,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   Outcome suspend(long successor) {
     if (!context.hasLevel(FeatureLevel.REVISION_FLOOR)) {
       return new Outcome.Failed(
-          Failure.TRANSACTIONS_LEFT); // the level follows that of `default` soon
+          Failure.TRANSACTIONS_LEFT); // the group's feature level soon follows that of `default`
     } else if (!isClosedFinally()) {
       closed = new Closed(false, (int) successor);
       TransactionRecord.put(context.memtable(), closed.id(), closed);
@@ -450,7 +452,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return closed != null && closed.isFinal();
   }
 
-  /// Writes everything, to compare replicas.
+  /// Writes all locks and decisions, so that the states of replicas can be compared.
   @Override
   public void write(WireWriter out) {
     holding.values().forEach(each -> TransactionRecord.CODEC.write(each, out));

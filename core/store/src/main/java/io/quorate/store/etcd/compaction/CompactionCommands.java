@@ -56,7 +56,8 @@ public final class CompactionCommands {
     context.provide(HashJobs.class, hashJobs);
   }
 
-  /// The encoded command with which a node itself compacts up to a revision.
+  /// Returns the encoded command with which a node, on its own authority, compacts up to a
+  /// revision.
   public static Bytes ofNode(long revision) {
     return Command.ofNode(COMPACT, new Request.Compact(revision, false).encode()).encode();
   }
@@ -78,7 +79,7 @@ public final class CompactionCommands {
     return null;
   }
 
-  /// Compacts without any check.
+  /// Compacts the history up to a revision, without checking the alarms or the revision.
   public void discardUpTo(long revision) {
     context.observers().tell(WriteObserver.class, by -> by.beforeCompaction(revision));
     hashJobs.onCompaction(revision);

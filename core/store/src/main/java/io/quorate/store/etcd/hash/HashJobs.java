@@ -29,17 +29,18 @@ import org.jspecify.annotations.Nullable;
 /// applied, an earlier answer for its revision is kept. The compaction itself computes no hash,
 /// because that would read the whole store.
 public final class HashJobs {
-  /// The maximum number of kept answers, separately for recent ones and for compacted revisions.
-  /// They are in memory only.
+  /// The maximum number of hash results that are kept. The limit applies separately to recent
+  /// results and to those for compacted revisions. The results are kept in memory only.
   private static final int MAX_KEPT = 10;
 
-  /// The threads of a job: the background reader, and a worker for scans.
+  /// The number of threads that compute one hash: the background reader, and a worker for scans.
   private static final int WORKERS = 2;
 
   private record Step(HashWalk walk, boolean hasMore) {}
 
-  /// The computation of one hash, over the state at its creation. It is divided into walks over
-  /// ranges of revisions. A worker uses a walk during a step, and the loop uses it between steps.
+  /// The computation of one hash, over the state at the time when the job was created. It is
+  /// divided into [HashWalk]s over ranges of revisions. A worker uses a walk during a step, and the
+  /// loop uses it between steps.
   private final class Job {
     private final Engine.Snapshot state = engine.engine().snapshot();
     private final Piece piece;
@@ -47,13 +48,15 @@ public final class HashJobs {
     private final Consumer<List<HashWalk>> then;
     private final ArrayDeque<Worker> idle = new ArrayDeque<>();
 
-    /// The walks that have ended, by their first revision.
+    /// The finished [HashWalk]s of this job, by their first revision.
     private final TreeMap<Long, HashWalk> finished = new TreeMap<>();
 
     private HeldStates.@Nullable Hold hold;
 
-    /// @param then takes the complete walks in order; none if the caller has gone, or the job was
-    ///   given up
+    /// Creates a job that hashes a piece of the current state.
+    ///
+    /// @param then receives the finished walks in order; the list is empty if the caller has gone,
+    ///   or the job was given up
     Job(Piece piece, BooleanSupplier isAbandoned, Consumer<List<HashWalk>> then) {
       this.piece = piece;
       this.isAbandoned = isAbandoned;
@@ -61,8 +64,8 @@ public final class HashJobs {
       engine.retain();
     }
 
-    /// Holds the job's snapshot while the job waits for earlier ones. If the store gives up that
-    /// snapshot, the job fails.
+    /// Holds the job's snapshot of the engine while the job waits for earlier jobs. If the store
+    /// releases that snapshot early, the job fails.
     void await() {
       hold = held.add(HeldStates.Use.READ, () -> end(List.of()));
     }
@@ -75,7 +78,10 @@ public final class HashJobs {
       step(piece, null, readers.background());
     }
 
-    /// @param begun null before the first step of the part
+    /// Runs the next step of hashing `part` on a worker. If another worker is idle afterwards, it
+    /// takes over half of the remaining revisions.
+    ///
+    /// @param begun the walk over the part; null before its first step
     private void step(Piece part, @Nullable HashWalk begun, Worker worker) {
       engine.run(
           worker,
@@ -123,10 +129,10 @@ public final class HashJobs {
   private final HeldStates held;
   private final Supplier<Revisions> revisions;
 
-  /// The answers for the highest revisions, by revision.
+  /// The computed hashes for the highest revisions that were asked for, by revision.
   private final TreeMap<Long, StoreHash> recent = new TreeMap<>();
 
-  /// The answers from before compactions, by the compacted revision.
+  /// The hashes that were computed before their revision was compacted, by that revision.
   private final TreeMap<Long, StoreHash> compactions = new TreeMap<>();
 
   /// The jobs that hash the whole store. They run one at a time.
@@ -183,15 +189,15 @@ public final class HashJobs {
     }
   }
 
-  /// Computes the hash of a piece, for a state that includes everything applied so far. It does not
-  /// wait for hashes of the whole store.
+  /// Computes the hash of one [Piece] of the history, for a state that includes everything applied
+  /// so far. It does not wait for hashes of the whole store.
   public void hash(Piece piece, Consumer<Piece.Hash> then) {
     flusher.whenFlushed(() ->
         new Job(piece, () -> false, walks -> then.accept(walks.getFirst().hashOfPiece())).begin());
   }
 
-  /// Keeps the recent answer for a revision, if there is one, because that revision is being
-  /// compacted.
+  /// Called when a revision is being compacted. If its hash was computed recently, that result is
+  /// kept, because the compaction changes the hash.
   public void onCompaction(long revision) {
     var answered = recent.get(revision);
     if (answered != null) {

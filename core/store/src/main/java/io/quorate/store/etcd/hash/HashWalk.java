@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class HashWalk implements AutoCloseable {
   private static final Bytes NAME = Bytes.utf8("key");
 
-  /// A step ends after this many changes or bytes, whether they are retained or not.
+  /// The limits on the changes and the bytes that one step of the walk reads. Changes count whether
+  /// they are retained or not.
   private static final int STEP = 5_000;
 
   private static final long STEP_BYTES = 2 << 20;
@@ -26,7 +27,7 @@ final class HashWalk implements AutoCloseable {
   private final CRC32C checksum = new CRC32C();
   private final WireWriter out = new WireWriter();
 
-  /// The last revision of this walk. Other walks cover the rest of the piece.
+  /// The last revision that this walk hashes. Other walks cover the rest of the [Piece].
   private long end;
 
   /// The revision of the last change that was read.
@@ -49,9 +50,9 @@ final class HashWalk implements AutoCloseable {
             piece.last());
   }
 
-  /// Takes the next step.
+  /// Hashes the next changes, up to the limits of one step.
   ///
-  /// @return whether there is more
+  /// @return whether more changes remain
   boolean proceed() {
     long bytes = 0;
     for (int i = 0; i < STEP && bytes < STEP_BYTES; i++) {
@@ -77,9 +78,10 @@ final class HashWalk implements AutoCloseable {
     return true;
   }
 
-  /// Leaves the later half of the remaining revisions to another walk. Call it between two steps.
+  /// Splits off the later half of the remaining revisions, so that another walk can hash them. Call
+  /// this method between two steps.
   ///
-  /// @return that half; null if no later revision remains, or if the piece ends at a size
+  /// @return that half; null if no later revision remains, or if the piece has a size limit
   @Nullable Piece giveAwayHalf() {
     if (piece.bytes() != Long.MAX_VALUE || reached >= end) {
       return null;
@@ -90,14 +92,14 @@ final class HashWalk implements AutoCloseable {
     return half;
   }
 
-  /// The result after the last step, if the piece is the whole store.
+  /// Returns the hash of the store after the last step, for a walk whose piece is the whole store.
   ///
   /// @param later the finished walks over the revisions that this one has given away, in order
   StoreHash hash(List<HashWalk> later) {
     return new StoreHash(joined(later), revisions.compacted(), piece.last(), revisions.newest());
   }
 
-  /// The result after the last step.
+  /// Returns the hash of this walk's piece. Call this method after the last step.
   Piece.Hash hashOfPiece() {
     return new Piece.Hash(revisions.compacted(), joined(List.of()), next);
   }

@@ -3,8 +3,8 @@ package io.quorate.store.etcd.hash;
 import io.quorate.base.Codec;
 import org.jspecify.annotations.Nullable;
 
-/// The next piece of a check that reads all retained changes of a store, in the order of their
-/// revisions. So value files are read from start to end.
+/// The next part of the history that a corruption check hashes. The check reads all retained
+/// changes of a store in the order of their revisions, so value files are read from start to end.
 ///
 /// The check begins with the changes since the last compaction, because the next compaction will
 /// discard some of them. In a large store, a check that began with the oldest changes would never
@@ -47,7 +47,7 @@ public record Piece(long mod, int sub, long last, long older, long bytes) {
             in -> new Hash(in.u64(), in.u32(), in.bool() ? Piece.CODEC.read(in) : null));
   }
 
-  /// The first piece of a check.
+  /// Returns the first piece of a corruption check, which begins just after the compacted revision.
   public static Piece first(long compacted, long newest, long bytes) {
     long older = Math.max(compacted, 0);
     return new Piece(older + 1, 0, newest, older, bytes);
@@ -62,7 +62,8 @@ public record Piece(long mod, int sub, long last, long older, long bytes) {
     return otherMod == mod && otherSub < sub;
   }
 
-  /// The piece that continues after a change.
+  /// Returns the piece that continues just after the change with the given revision and
+  /// sub-revision.
   Piece after(long otherMod, int otherSub) {
     return new Piece(otherMod, otherSub + 1, last, older, bytes);
   }

@@ -22,7 +22,7 @@ public record StoreHash(int hash, long compacted, long revision, long newest)
     }
   }
 
-  /// The same hash with a later revision of the store.
+  /// Returns a copy of this hash that reports `later` as the store's newest revision.
   StoreHash seenAt(long later) {
     return new StoreHash(hash, compacted, revision, later);
   }

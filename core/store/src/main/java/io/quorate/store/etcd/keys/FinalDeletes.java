@@ -16,7 +16,9 @@ final class FinalDeletes {
 
   private FinalDeletes() {}
 
-  /// @param ops the operations in the order in which they run, without transactions
+  /// Finds out which deletes of a transaction are final.
+  ///
+  /// @param ops the operations in the order in which they run, with nested transactions flattened
   /// @return a bit for each delete among them, which is set if the delete is final
   static BitSet of(List<Request.Op> ops) {
     var areFinal = new BitSet();
@@ -33,6 +35,8 @@ final class FinalDeletes {
     return areFinal;
   }
 
+  /// Adds a range to the keys that later operations use.
+  ///
   /// @return whether no key of the range was used so far
   private boolean use(KeyRange range) {
     if (range.isEmpty()) {

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-/// Applies the commands that change keys. Runs on the loop, or on the reader for a command that
-/// scans many keys (`PreparedCommand`).
+/// Applies the commands that change keys. Runs on the node loop, or on a reader thread for a
+/// command that scans many keys (`PreparedCommand`).
 public final class KvWrites {
   private final Keys keys;
   private final Memtables memtables;
@@ -23,6 +23,8 @@ public final class KvWrites {
   private final Supplier<DeleteRules> rules;
   private final Consumer<Write> onWrite;
 
+  /// Creates a writer of keys over the given state.
+  ///
   /// @param keys the newest state, including the changes in `memtables`
   /// @param memtables receive the changes
   /// @param leases tells whether a lease exists
@@ -44,8 +46,10 @@ public final class KvWrites {
     this.onWrite = onWrite;
   }
 
-  /// @param request already validated
-  /// @param budget for the response
+  /// Applies a put, a delete or a transaction.
+  ///
+  /// @param request a request that has already been validated
+  /// @param budget limits the size of the response
   /// @param responseNeeded whether a local caller waits for the response
   public Outcome apply(Request request, ResponseBudget budget, boolean responseNeeded) {
     var write = begin(budget, rules.get());
@@ -75,7 +79,7 @@ public final class KvWrites {
     return new Outcome.Done(revisions.get().newest(), Bytes.EMPTY);
   }
 
-  /// The newest state.
+  /// Returns the newest state of the keys.
   public Keys keys() {
     return keys;
   }

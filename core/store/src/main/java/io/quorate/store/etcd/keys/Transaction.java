@@ -24,7 +24,8 @@ public final class Transaction {
   private final boolean responseNeeded;
   private final TxnPlan plan;
 
-  /// See [FinalDeletes]; null before the first delete of a range.
+  /// Says for each delete of the transaction whether it is final: see [FinalDeletes]. It is null
+  /// before the first delete of a range.
   private @Nullable BitSet finalDeletes;
 
   private int deletes;

@@ -42,7 +42,7 @@ record TxnPlan(boolean succeeded, List<Op> ops, List<TxnPlan> inner) {
     return true;
   }
 
-  /// Whether a condition holds.
+  /// Whether one compare of a transaction holds.
   ///
   /// For a missing key all numbers are 0, and a condition on its value is false. A condition on a
   /// range must hold for each of its keys; an empty range counts as a missing key (etcd-71, 72).
@@ -61,7 +61,8 @@ record TxnPlan(boolean succeeded, List<Op> ops, List<TxnPlan> inner) {
             && compare.accepts(Long.compare(0, compare.number())));
   }
 
-  /// The order of the stored property and the operand: negative if the stored one is less.
+  /// Compares a key's stored property with the operand of a compare. The result is negative if the
+  /// stored property is less.
   private static int order(Compare compare, Keys keys, Keys.Walk at) {
     var version = at.version();
     return switch (compare.target()) {
@@ -74,7 +75,8 @@ record TxnPlan(boolean succeeded, List<Op> ops, List<TxnPlan> inner) {
     };
   }
 
-  /// The operations that will run, in order. Nested transactions are replaced by theirs.
+  /// Returns the operations that will run, in order. Each nested transaction is replaced by the
+  /// operations of its chosen branch.
   List<Op> flattened() {
     var all = new ArrayList<Op>();
     var within = inner.iterator();

@@ -40,19 +40,22 @@ public final class Write {
   /// The number of changes, including the changes of pending deletes.
   private int size;
 
-  /// The length of the keys that deletes have found.
+  /// The total length of the keys that the deletes of this write have found.
   private long foundBytes;
 
-  /// The counts that are checked against the limits of a command.
+  /// The number of changes, and the stored bytes that they copy. Both are checked against the
+  /// limits of a command.
   private int changes;
 
   private long takenOverBytes;
 
+  /// Begins a write whose changes get the revision after `previousRevision`.
+  ///
   /// @param keys the newest state, including the changes in `memtable`
   /// @param leases tells whether a lease exists
   /// @param memtable receives the changes
   /// @param previousRevision the newest revision before this write
-  /// @param budget for the response. It has no influence on the changes: if it is exceeded, only
+  /// @param budget limits the response. It has no influence on the changes: if it is exceeded, only
   ///   the response is incomplete
   Write(
       Keys keys,
@@ -83,7 +86,8 @@ public final class Write {
     return memtable.changes().subList(firstChange, memtable.size());
   }
 
-  /// The deletes whose changes did not fit into memory.
+  /// Returns the deletes that are left to the background, because their changes did not fit into
+  /// memory.
   public List<PendingDelete> pendingDeletes() {
     return pendingDeletes;
   }
@@ -93,7 +97,8 @@ public final class Write {
     return hasChanged() ? previousRevision + 1 : previousRevision;
   }
 
-  /// Replaces the outcome if the response has exceeded its budget.
+  /// Returns the given outcome, unless the response has exceeded its budget. In that case, returns
+  /// a cut answer or a failure.
   Outcome checkResponse(Outcome outcome) {
     if (outcome instanceof Outcome.Done && budget.isExceeded()) {
       if (budget.isCut()) {
@@ -112,7 +117,7 @@ public final class Write {
     size = 0;
   }
 
-  /// Counts a change.
+  /// Counts one change toward the limits of a command.
   ///
   /// @param bytes the stored bytes that the change copies
   /// @return false if the command exceeds its limits
@@ -127,7 +132,9 @@ public final class Write {
     return check(put, keys.live(put.key(), Keys.NEWEST));
   }
 
-  /// @param previous the live version of the key
+  /// Returns the failure of a put; null if the put is possible.
+  ///
+  /// @param previous the live version of the key; null if there is none
   private @Nullable Failure check(Request.Put put, @Nullable Version previous) {
     if (put.lease() != 0 && !leases.test(put.lease())) {
       return Failure.LEASE_NOT_FOUND;
@@ -137,6 +144,8 @@ public final class Write {
         : null;
   }
 
+  /// Applies a put, or returns its failure.
+  ///
   /// @param responseNeeded whether a local caller waits for the response
   Outcome put(Request.Put put, boolean responseNeeded) {
     var key = put.key();
@@ -183,6 +192,8 @@ public final class Write {
         : new Version(revision, size, previous.create(), previous.version() + 1, lease);
   }
 
+  /// Deletes the keys of a range.
+  ///
   /// @param isFinal whether the rest of this write uses no key of the range
   /// @param responseNeeded whether a local caller waits for the response
   Outcome deleteRange(Request.DeleteRange delete, boolean isFinal, boolean responseNeeded) {
@@ -204,7 +215,8 @@ public final class Write {
 
   /// Adds the current key of a walk to the keys that a delete has found.
   ///
-  /// @return whether the changes of this write still fit into a slice
+  /// @return whether the changes of this write still fit into a slice, the limit on the changes
+  ///   that a delete keeps in memory
   private boolean collect(Keys.Walk walk, List<Found> found) {
     found.add(walk.found());
     foundBytes += walk.key().length();
@@ -221,7 +233,8 @@ public final class Write {
     if (responseNeeded && delete.prevKv()) {
       try (var walk = keys.walk(range, Keys.NEWEST)) {
         while (walk.next() && previous.add(walk.found())) {
-          // Adds records until all are in or the budget is exceeded.
+          // The loop's condition adds the previous key-values, until all are added or the budget is
+          // exceeded.
         }
       }
     }
@@ -255,7 +268,8 @@ public final class Write {
     found.forEach(this::delete);
   }
 
-  /// Counts the keys of a lease, whose delete becomes pending.
+  /// Counts the keys of a lease, and leaves their removal to a pending delete, which runs in the
+  /// background.
   ///
   /// @param found the first keys of the lease
   /// @param rest the walk over the remaining keys
@@ -295,7 +309,8 @@ public final class Write {
   private Bytes deleteResponse(List<Found> found, boolean withPrevious) {
     var previous = ResponseRecords.whole(keys, Responses.DELETE_RECORDS, budget);
     for (int i = 0; withPrevious && i < found.size() && previous.add(found.get(i)); i++) {
-      // Adds records until all are in or the budget is exceeded.
+      // The loop's condition adds the previous key-values, until all are added or the budget is
+      // exceeded.
     }
     return budget.isExceeded() ? Bytes.EMPTY : Responses.deleteRange(found.size(), previous);
   }

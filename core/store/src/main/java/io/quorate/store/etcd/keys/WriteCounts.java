@@ -28,17 +28,17 @@ public final class WriteCounts {
     deletes += keys;
   }
 
-  /// Keys put.
+  /// Returns the number of keys that were put.
   public long puts() {
     return puts;
   }
 
-  /// Keys deleted.
+  /// Returns the number of keys that were deleted.
   public long deletes() {
     return deletes;
   }
 
-  /// Bytes put, in their stored form.
+  /// Returns the number of bytes that were put, in their stored form.
   public long bytes() {
     return bytes;
   }

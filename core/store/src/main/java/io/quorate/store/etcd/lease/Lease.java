@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored record of a lease.
 ///
-/// @param start see [LeaseTime]. It is stored only if it is not 0
+/// @param start the count of ticks at the lease's grant or last renewal: see [LeaseTime]. It is
+///   stored only if it is not 0
 public record Lease(long ttlSeconds, long start) {
   private static final Codec<Lease> CODEC =
       Codec.of(
@@ -22,7 +23,9 @@ public record Lease(long ttlSeconds, long start) {
 
   public static final RecordType<Lease> RECORDS = RecordType.of(MetaKey.LEASE, CODEC);
 
-  /// @param lease null to delete it
+  /// Writes the record of a lease to the memtable.
+  ///
+  /// @param lease null to delete the record
   public static void put(Memtable memtable, long id, @Nullable Lease lease) {
     RECORDS.put(memtable, MetaKey.LEASE.with(id), lease, 0);
   }

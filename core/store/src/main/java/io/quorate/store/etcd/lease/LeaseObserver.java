@@ -7,9 +7,9 @@ public interface LeaseObserver {
 
   void onRevoke(long lease);
 
-  /// The lessor has expired the lease.
+  /// Called when the lessor has expired a lease.
   void onExpire(long lease);
 
-  /// An image was installed: any lease may have been granted or deleted.
+  /// Called when an image was installed, so that any lease may have been granted or deleted.
   void onReplace();
 }

@@ -16,7 +16,8 @@ import io.quorate.store.etcd.command.Command;
 public sealed interface LeaseTime {
   long TICK_SECONDS = 10;
 
-  /// The shortest TTL of a long lease.
+  /// The shortest TTL with which a lease counts as long, and so keeps its remaining time when the
+  /// lessor changes.
   long LONG_SECONDS = 120;
 
   /// Advances the count of ticks. The lessor proposes it [#TICK_SECONDS] after it saw the previous

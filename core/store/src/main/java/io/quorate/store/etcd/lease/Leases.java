@@ -68,8 +68,8 @@ public final class Leases {
     return Math.max(0, ticks - starts.getOrDefault(id, ticks) - 1) * LeaseTime.TICK_SECONDS;
   }
 
-  /// Whether a renewal must go through the log, because a tick has passed since the lease's grant
-  /// or last recorded renewal.
+  /// Whether the next renewal of a lease must go through the log, because a [tick][LeaseTime] has
+  /// passed since the lease's grant or last recorded renewal.
   public boolean isOlderThanTick(long id) {
     return starts.getOrDefault(id, ticks) < ticks;
   }
@@ -100,12 +100,15 @@ public final class Leases {
     return lessorship;
   }
 
+  /// Grants a lease, and notifies the observer of leases.
+  ///
   /// @return the failure; null if the lease was granted
   public @Nullable Failure grant(Request.LeaseGrant grant) {
     if (grant.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       return Failure.LEASE_TTL_TOO_LARGE;
     } else if (grant.id() == 0 || grant.ttlSeconds() <= 0) {
-      return Failure.MALFORMED_REQUEST; // nodes replace these values before they propose a command
+      // nodes replace an id of 0 and a TTL below 1 before they propose a grant
+      return Failure.MALFORMED_REQUEST;
     } else if (contains(grant.id())) {
       return Failure.LEASE_EXISTS;
     }
@@ -116,7 +119,7 @@ public final class Leases {
     return null;
   }
 
-  /// Sets a lease of a snapshot. A store has no observer while it is loaded.
+  /// Adds or deletes a lease while a snapshot is loaded. A store has no observer during the load.
   ///
   /// @param ttlSeconds 0 deletes the lease
   public void load(long id, long ttlSeconds) {

@@ -17,13 +17,14 @@ public sealed interface Notice {
   /// wait before they lock the keys, so that the request can get through.
   record Claim(Footprint keys) implements Notice {}
 
-  /// A backup needs a moment without writes. New writes wait in all groups, at most for this time.
+  /// Announces that a backup needs a moment without writes. New writes wait in all groups, for at
+  /// most `nanos`.
   record Pause(long nanos) implements Notice {}
 
   /// Ends the notice whose command has this position in the log.
   record Release(long position) implements Notice {}
 
-  /// Is called while a notice is applied, also when the log is replayed.
+  /// An observer that is called while a notice is applied, also when the log is replayed.
   interface Observer {
     void onNotice(long position, Notice notice);
   }

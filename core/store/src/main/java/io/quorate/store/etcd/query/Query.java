@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <T> its result
 public interface Query<T> {
-  /// All keys that it reads, with their values. Null if it scans ranges, or reads too much for the
-  /// loop.
+  /// Returns all keys that the query reads together with their values. Returns null if the query
+  /// scans ranges, or reads too much to run on the node loop.
   @Nullable List<Bytes> keys();
 
-  /// Has no side effects, because it may be aborted and run again.
+  /// Computes the result of the query from a state. The method must have no side effects, because
+  /// it may be aborted and run again.
   ///
   /// @param revision the revision of the state
   T answer(Keys state, long revision);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param place the start of the next part; null after the last one
 /// @param revision the store's revision when the first part was read
 public record RangePart(Bytes body, @Nullable Place place, long revision) implements PartOutcome {
-  /// The position within a range.
+  /// The position at which the read of a range continues with its next part.
   ///
   /// @param from the first key of the next part
   /// @param sent number of keys in the previous parts
@@ -23,13 +23,15 @@ public record RangePart(Bytes body, @Nullable Place place, long revision) implem
   /// @param revision the store's revision when the first part was read
   public record Place(Bytes from, long sent, long at, long revision) {}
 
-  /// The maximum size of a part. It always has at least one key.
+  /// The maximum size of one part of a range response. A part always has at least one key.
   ///
   /// @param keys maximum number of keys
   /// @param bytes maximum size in bytes; only exceeded by a single large key
   public record Size(int keys, long bytes) {}
 
-  /// @param range in key order and without filters
+  /// Reads the part of a range that begins at `place`, or the first part if `place` is null.
+  ///
+  /// @param range a request in key order and without filters
   public static PartOutcome read(
       Request.Range range, @Nullable Place place, Size size, StoreView state) {
     long newest = state.revisions().newest();
@@ -65,6 +67,8 @@ public record RangePart(Bytes body, @Nullable Place place, long revision) implem
     return new RangePart(Responses.range(records, false, 0), place, start.revision);
   }
 
+  /// Returns the last part of a range response, which also carries the total count.
+  ///
   /// @param rest number of keys beyond the limit of the range
   private static RangePart last(ResponseRecords records, Place start, long rest) {
     long count = start.sent + records.count() + rest;

@@ -22,9 +22,9 @@ public final class RangeQuery {
   /// Estimated heap use of a key to be sorted in addition to its bytes, rounded up.
   private static final int HELD_OVERHEAD = 150;
 
-  /// With a limit, only the keys that sort first are kept. The other keys are dropped in batches,
-  /// once the held keys exceed twice the limit by twice this number, so that the cost per key stays
-  /// low.
+  /// The slack for a sorted read with a limit, which needs only the keys that sort first. The other
+  /// keys are dropped in batches, once more than `2 * (limit + SURPLUS)` keys are held, so that the
+  /// cost per key stays low.
   private static final int SURPLUS = 1000;
 
   private final Request.Range request;
@@ -68,6 +68,9 @@ public final class RangeQuery {
     return revision < now.compacted() || now.gap().contains(revision) ? Failure.COMPACTED : null;
   }
 
+  /// Finds and counts the keys of the range at a revision, and collects those that the response
+  /// needs.
+  ///
   /// @return false if the budget is exceeded
   private boolean collect(long revision) {
     var range = request.keys();
@@ -124,7 +127,7 @@ public final class RangeQuery {
     return true;
   }
 
-  /// Whether further keys only have to be counted.
+  /// Whether the response has enough keys, so that further keys only have to be counted.
   private boolean isEnough() {
     return more || (cutsByKey() && toSort.size() > limit);
   }
@@ -134,8 +137,8 @@ public final class RangeQuery {
     return request.target() != SortTarget.KEY || request.order() == SortOrder.DESCEND;
   }
 
-  /// Without a requested order, the limit applies in key order, even if the response is sorted by
-  /// another target (etcd-40).
+  /// Whether the limit applies in key order. It does if the request has neither a sort order nor a
+  /// filter, even if the response is sorted by another target (etcd-40).
   private boolean cutsByKey() {
     return request.order() == SortOrder.NONE && !request.isFiltered();
   }
@@ -185,6 +188,8 @@ public final class RangeQuery {
     return (long) HELD_OVERHEAD + found.key().length() + value;
   }
 
+  /// Sorts the collected keys, and adds them to the response up to the limit.
+  ///
   /// @return false if the budget is exceeded
   private boolean addSorted() {
     more = more || toSort.size() > limit;
@@ -215,7 +220,8 @@ public final class RangeQuery {
     };
   }
 
-  /// Sorting is stable: equal elements stay in key order, also in descending order (etcd-43).
+  /// Returns the given comparator, reversed if the request asks for descending order. Sorting is
+  /// stable: equal elements stay in key order, also in descending order (etcd-43).
   private <T> Comparator<T> directed(Comparator<T> ascending) {
     return request.order() == SortOrder.DESCEND ? ascending.reversed() : ascending;
   }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the keys of a filtered or sorted read without scanning its whole range.
 final class RangeSearch implements SpannedKeys.Search {
-  /// With a larger limit, a sorted read scans its range.
+  /// The largest limit for which a sorted read uses this search. With a larger limit, the read
+  /// scans its whole range.
   private static final int MAX_BEST = 10_000;
 
   private final Request.Range request;
@@ -26,6 +27,8 @@ final class RangeSearch implements SpannedKeys.Search {
   /// limit.
   private final PriorityQueue<Found> best;
 
+  /// Creates the search for one range request.
+  ///
   /// @param order the order of the response. Keys that are equal in it stay in key order
   RangeSearch(Request.Range request, Comparator<Found> order) {
     this.request = request;
@@ -45,7 +48,7 @@ final class RangeSearch implements SpannedKeys.Search {
         };
   }
 
-  /// Keeps a key if it is among the best.
+  /// Keeps a key if it is among those that sort first so far.
   ///
   /// @return the key that is no longer kept; null if there is none
   @Nullable Found offer(Found found) {
@@ -53,7 +56,7 @@ final class RangeSearch implements SpannedKeys.Search {
     return best.size() - 1 > request.limit() ? best.remove() : null;
   }
 
-  /// The kept keys, the best first.
+  /// Returns the kept keys in the order of the response.
   List<Found> best() {
     return best.stream().sorted(bestFirst).toList();
   }
@@ -94,8 +97,9 @@ final class RangeSearch implements SpannedKeys.Search {
     return order < 0 || (order == 0 && hasLowerKeys);
   }
 
-  /// The best revision that a key in a part of the range may have. It is negated for descending
-  /// order, so that lower is always better.
+  /// Returns the rank of a part of the range: the revision of any of its keys that could sort
+  /// first. The revision is negated for descending order, so that a lower rank always sorts
+  /// earlier.
   private long rank(Bounds part) {
     var revisions = request.target() == SortTarget.CREATE ? part.create() : part.mod();
     return isDescending ? -revisions.max() : revisions.min();

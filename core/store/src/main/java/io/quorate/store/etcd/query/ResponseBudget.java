@@ -12,6 +12,8 @@ public final class ResponseBudget {
     this(bytes, false);
   }
 
+  /// Creates a budget of the given size.
+  ///
   /// @param isCut whether a response that exceeds the budget is cut down to its revision and, for a
   ///   transaction, the field `succeeded`. Otherwise an error replaces it
   public ResponseBudget(long bytes, boolean isCut) {
@@ -23,6 +25,8 @@ public final class ResponseBudget {
     return isCut;
   }
 
+  /// Charges bytes of the response to this budget.
+  ///
   /// @return false if the budget is exceeded
   public boolean take(long bytes) {
     bytesLeft -= bytes;

@@ -21,8 +21,8 @@ public final class ResponseRecords {
   /// The approximate memory that a key takes while the read of its value is deferred.
   private static final long DEFERRED_BYTES = 200;
 
-  /// Once this many reads of values are deferred, a further batch is deferred only if its keys take
-  /// less memory than its encoded records would.
+  /// Once the reads of this many values are deferred, the values of a further batch are deferred
+  /// only if its keys take less memory than its encoded records would.
   private static final int MAX_DEFERRED_SMALL = 50_000;
 
   private final Keys keys;
@@ -54,22 +54,25 @@ public final class ResponseRecords {
     this.budget = budget;
   }
 
-  /// Complete records.
+  /// Returns a collector of complete records, which include values and leases.
   ///
   /// @param keys the state in which the records were found
-  /// @param field the response's field for them
+  /// @param field the number of the response's protobuf field for the records
   public static ResponseRecords whole(Keys keys, int field, ResponseBudget budget) {
     return new ResponseRecords(keys, field, true, true, budget);
   }
 
-  /// The records in a range response. Keys-only responses also lack the lease, unless they are
-  /// sorted by value, because etcd answers such requests from its in-memory index (etcd-37).
+  /// Returns a collector of the records of a range response. Keys-only responses omit the lease as
+  /// well as the value, unless they are sorted by value, because etcd answers such requests from
+  /// its in-memory index (etcd-37).
   static ResponseRecords of(Request.Range range, Keys keys, ResponseBudget budget) {
     boolean withLeases = !range.keysOnly() || range.target() == SortTarget.VALUE;
     return new ResponseRecords(
         keys, Responses.RANGE_RECORDS, !range.keysOnly(), withLeases, budget);
   }
 
+  /// Adds the record of a key, and charges its size to the budget.
+  ///
   /// @return false if the budget is exceeded
   public boolean add(Found each) {
     var found = withLeases ? each : new Found(each.key(), each.version().withoutLease());
@@ -106,7 +109,8 @@ public final class ResponseRecords {
     if (done.isEmpty() && !isLarge()) {
       return readPart();
     }
-    long bytesBeforeLastPart = deferredSize; // one batch of any size is allowed
+    // leaves out the last batch, because one batch of any size is allowed
+    long bytesBeforeLastPart = deferredSize;
     endPart();
     if (!deferred.isEmpty()) {
       keys.expectValues(deferred.size(), bytesBeforeLastPart);
@@ -123,7 +127,7 @@ public final class ResponseRecords {
 
   private void endPart() {
     if (withValues && part.stream().allMatch(found -> found.keyValue() != null)) {
-      done.add(readPart()); // a cache holds these bytes anyway
+      done.add(readPart()); // keeping the values costs no memory, because a cache holds them anyway
     } else if (isLarge() || (withValues && deferred.size() < MAX_DEFERRED_SMALL)) {
       done.add(deferPart());
     } else {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Encodes responses without their header, which is field 1. Computes the size first, so that
 /// stored records are copied only once.
 public final class Responses {
-  /// The fields for records in the responses to a range and to a delete.
+  /// The protobuf field numbers of the key-value records in the responses to a range and to a
+  /// delete.
   static final int RANGE_RECORDS = 2;
 
   public static final int DELETE_RECORDS = 3;
@@ -94,7 +95,7 @@ public final class Responses {
     return out.done();
   }
 
-  /// The keys in a `LeaseTimeToLiveResponse`.
+  /// Encodes the attached keys of a lease as fields of a `LeaseTimeToLiveResponse`.
   ///
   /// @return null if they exceed the budget
   public static @Nullable Bytes leaseKeys(Keys.Walk attached, ResponseBudget budget) {

@@ -16,7 +16,7 @@ public record Compare(
     GREATER,
     LESS,
     NOT_EQUAL,
-    /// An unknown enum value. Always holds.
+    /// A relation that this version does not know. A compare with it always holds.
     UNKNOWN
   }
 
@@ -27,7 +27,7 @@ public record Compare(
     MOD,
     VALUE,
     LEASE,
-    /// An unknown enum value. Always equal to the operand.
+    /// A target that this version does not know. It always counts as equal to the operand.
     UNKNOWN
   }
 

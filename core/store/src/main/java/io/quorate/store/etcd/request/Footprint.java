@@ -31,8 +31,8 @@ public record Footprint(KeySet read, KeySet written) {
     return of(read, written);
   }
 
-  /// The end of a lease counts as a write of all keys, because only the storage engine knows the
-  /// keys of the lease.
+  /// Returns the footprint of a command that ends a lease. It counts as a write of all keys,
+  /// because only the storage engine knows the keys of the lease.
   public static Footprint ofLeaseEnd() {
     return writing(List.of(KeyRange.ALL));
   }
@@ -51,7 +51,7 @@ public record Footprint(KeySet read, KeySet written) {
     }
   }
 
-  /// Whether one of the two writes a key that the other one reads or writes.
+  /// Whether one of the two footprints writes a key that the other one reads or writes.
   public boolean conflictsWith(Footprint other) {
     return written.overlaps(other.written)
         || written.overlaps(other.read)

@@ -18,6 +18,8 @@ public sealed interface Outcome {
     };
   }
 
+  /// The outcome of a request that has succeeded.
+  ///
   /// @param revision for the response header: the revision of the write, or the store's when it was
   ///   read
   /// @param body the encoded response without its header, which the answering node adds
@@ -46,7 +48,7 @@ public sealed interface Outcome {
       return new Done(revision, body.toBytes());
     }
 
-    /// See [#ofPosition].
+    /// Returns the log position from an outcome that [#ofPosition] has created.
     public long position() {
       try {
         return new WireReader(body).u64();
@@ -65,7 +67,7 @@ public sealed interface Outcome {
   ///   for a transaction, the field `succeeded` are left
   record Settled(Outcome answer, boolean isCut) implements Outcome {}
 
-  /// A transaction across groups has locked a key of the request. Nothing has changed, and the
-  /// request can be tried again when the transaction has ended.
+  /// The outcome of a request for which a transaction across groups has locked a key. Nothing has
+  /// changed, and the request can be tried again when the transaction has ended.
   record Locked(TransactionId by) implements Outcome {}
 }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// transactions nested in the same branch, the earlier one may put what the later one deletes.
 /// Second, a delete never conflicts if its range is open-ended or ends before its start.
 ///
-/// The smaller of two collections is always added to the larger one. So the work does not grow with
-/// the depth of nesting.
+/// When two collections of puts and deletes are merged, the smaller one is always added to the
+/// larger one. So the work does not grow with the depth of nesting.
 final class PutConflicts {
-  /// Deleted ranges, merged so that they do not touch: the start and the end of each.
+  /// The deleted ranges, as a map from start to end. They are merged, so that no two ranges touch.
   private final TreeMap<Bytes, Bytes> deleted = new TreeMap<>();
 
   private final TreeSet<Bytes> put = new TreeSet<>();
@@ -55,7 +55,8 @@ final class PutConflicts {
     return found;
   }
 
-  /// Only one of the two branches will run, so they never conflict with each other.
+  /// Collects the puts and deletes of both branches of a transaction; null if a branch has a
+  /// conflict. Only one of the two branches will run, so they never conflict with each other.
   private static @Nullable PutConflicts collect(Request.Txn txn) {
     var success = collect(txn.success());
     var failure = collect(txn.failure());

@@ -20,7 +20,7 @@ public sealed interface Request {
     NONE,
     ASCEND,
     DESCEND,
-    /// An unknown enum value.
+    /// A sort order that this version does not know.
     UNKNOWN
   }
 
@@ -31,10 +31,12 @@ public sealed interface Request {
     CREATE,
     MOD,
     VALUE,
-    /// An unknown enum value.
+    /// A sort target that this version does not know.
     UNKNOWN
   }
 
+  /// A request to read a key or a range of keys.
+  ///
   /// @param limit maximum number of keys; 0 or less: no limit
   /// @param revision to read at; 0 or less: the newest
   /// @param minMod like the next three components, an inclusive bound on revisions; 0: no bound
@@ -54,7 +56,9 @@ public sealed interface Request {
       long maxCreate)
       implements Op {
 
-    /// @throws MalformedException if the bytes are not an encoded request of this kind
+    /// Decodes a `RangeRequest`.
+    ///
+    /// @throws MalformedException if the bytes are not such a request
     public static Range read(Bytes encoded) throws MalformedException {
       return RequestReader.range(encoded);
     }
@@ -72,14 +76,18 @@ public sealed interface Request {
       Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
       implements Op {
 
-    /// @throws MalformedException if the bytes are not an encoded request of this kind
+    /// Decodes a `PutRequest`.
+    ///
+    /// @throws MalformedException if the bytes are not such a request
     public static Put read(Bytes encoded) throws MalformedException {
       return RequestReader.put(encoded);
     }
   }
 
   record DeleteRange(Bytes key, Bytes rangeEnd, boolean prevKv) implements Op {
-    /// @throws MalformedException if the bytes are not an encoded request of this kind
+    /// Decodes a `DeleteRangeRequest`.
+    ///
+    /// @throws MalformedException if the bytes are not such a request
     public static DeleteRange read(Bytes encoded) throws MalformedException {
       return RequestReader.deleteRange(encoded);
     }
@@ -89,9 +97,12 @@ public sealed interface Request {
     }
   }
 
-  /// Runs `success` if all compares hold, otherwise `failure`.
+  /// A transaction, which runs the operations in `success` if all compares hold, and otherwise
+  /// those in `failure`.
   record Txn(List<Compare> compares, List<Op> success, List<Op> failure) implements Op {
-    /// @throws MalformedException if the bytes are not an encoded request of this kind
+    /// Decodes a `TxnRequest`.
+    ///
+    /// @throws MalformedException if the bytes are not such a request
     public static Txn read(Bytes encoded) throws MalformedException {
       return RequestReader.txn(encoded);
     }
@@ -125,7 +136,9 @@ public sealed interface Request {
     /// The longest TTL, in seconds (etcd-154).
     public static final long MAX_TTL = 9_000_000_000L;
 
-    /// @throws MalformedException if the bytes are not an encoded request of this kind
+    /// Decodes a `LeaseGrantRequest`.
+    ///
+    /// @throws MalformedException if the bytes are not such a request
     public static LeaseGrant read(Bytes encoded) throws MalformedException {
       return RequestReader.leaseGrant(encoded);
     }
@@ -140,7 +153,9 @@ public sealed interface Request {
   }
 
   record LeaseRevoke(long id) implements Request {
-    /// @throws MalformedException if the bytes are not an encoded request of this kind
+    /// Decodes a `LeaseRevokeRequest`.
+    ///
+    /// @throws MalformedException if the bytes are not such a request
     public static LeaseRevoke read(Bytes encoded) throws MalformedException {
       return RequestReader.leaseRevoke(encoded);
     }
@@ -151,12 +166,12 @@ public sealed interface Request {
   /// @param node any number, even if there is no such node
   /// @param type 0: all types when listing, none when raising
   record ChangeAlarm(Action action, long node, long type) implements Request {
-    /// The action to take.
+    /// What an alarm request does: list, raise or disarm alarms.
     public enum Action {
       GET(0),
       ACTIVATE(1),
       DEACTIVATE(2),
-      /// An unknown enum value.
+      /// An alarm action that this version does not know.
       UNKNOWN(3);
 
       private final int number;
@@ -166,7 +181,9 @@ public sealed interface Request {
       }
     }
 
-    /// @throws MalformedException if the bytes are not an encoded request of this kind
+    /// Decodes an `AlarmRequest`.
+    ///
+    /// @throws MalformedException if the bytes are not such a request
     public static ChangeAlarm read(Bytes encoded) throws MalformedException {
       return RequestReader.changeAlarm(encoded);
     }
@@ -184,9 +201,13 @@ public sealed interface Request {
     }
   }
 
+  /// A request to compact the history up to a revision.
+  ///
   /// @param physical whether to respond only after this node has deleted the compacted versions
   record Compact(long revision, boolean physical) implements Request {
-    /// @throws MalformedException if the bytes are not an encoded request of this kind
+    /// Decodes a `CompactionRequest`.
+    ///
+    /// @throws MalformedException if the bytes are not such a request
     public static Compact read(Bytes encoded) throws MalformedException {
       return RequestReader.compact(encoded);
     }

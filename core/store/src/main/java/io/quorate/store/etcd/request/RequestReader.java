@@ -217,8 +217,8 @@ final class RequestReader {
     while (in.next()) {
       int field = in.bytesField();
       if (field >= 1 && field <= 4) {
-        // If there are operations of different kinds, the last one counts. Parts of the same kind
-        // are merged.
+        // An encoded `RequestOp` may repeat its fields. If they hold operations of different kinds,
+        // the last one counts. Fields of the same kind are merged.
         if (field != kind) {
           kind = field;
           parts.clear();

@@ -41,13 +41,13 @@ public record TransactionId(int coordinator, long session, long number)
             Long.parseUnsignedLong(parts[1], 16),
             Long.parseUnsignedLong(parts[2], 16));
       } catch (NumberFormatException e) {
-        // Reported below.
+        // An invalid number is reported by the exception below.
       }
     }
     throw new IllegalArgumentException("\"%s\" is not the id of a transaction".formatted(text));
   }
 
-  /// Three hexadecimal numbers, separated by hyphens.
+  /// Formats the id as three hexadecimal numbers, separated by hyphens.
   @Override
   public String toString() {
     return String.join(

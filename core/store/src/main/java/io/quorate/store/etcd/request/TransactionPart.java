@@ -25,7 +25,7 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
             return of(reads, in.bytes());
           });
 
-  /// Reads and writes nothing.
+  /// The part of a transaction that reads and writes nothing in a group.
   public static final TransactionPart EMPTY =
       new TransactionPart(List.of(), new Request.Txn(List.of(), List.of(), List.of()), Bytes.EMPTY);
 
@@ -33,13 +33,15 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
     reads = List.copyOf(reads);
   }
 
+  /// Creates a part from its reads and its encoded writes.
+  ///
   /// @param encodedWrites an encoded `TxnRequest`
   public static TransactionPart of(List<SeenRange> reads, Bytes encodedWrites)
       throws MalformedException {
     return new TransactionPart(reads, Request.Txn.read(encodedWrites), encodedWrites);
   }
 
-  /// The key of one of the writes.
+  /// Returns the key that a put or a delete of a single key changes.
   public static Bytes keyOf(Request.Op write) {
     return switch (write) {
       case Request.Put put -> put.key();
@@ -48,7 +50,7 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
     };
   }
 
-  /// Whether it writes nothing.
+  /// Whether this part of the transaction writes nothing.
   public boolean isReadOnly() {
     return writes.success().isEmpty();
   }
@@ -74,8 +76,8 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
         : Validation.check(writes, maxOps);
   }
 
-  /// Whether a transaction across groups may contain an operation. Only these operations are
-  /// certain to succeed once the transaction is prepared.
+  /// Whether a transaction across groups may contain an operation. The supported operations are
+  /// those that are certain to succeed once the transaction is prepared.
   private static boolean isSupported(Request.Op op) {
     return switch (op) {
       case Request.Put put -> !put.ignoreValue() && !put.ignoreLease();

@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 /// [WriteLimits#MAX_UNACKNOWLEDGED] above the acknowledged number, so a ring buffer of that size
 /// has a slot for each.
 final class Answers {
-  /// Receives each answer in the order of the numbers.
+  /// Receives stored answers, in the order of their sequence numbers.
   interface Sink {
     void answer(long number, Settled answer);
   }
 
   private static final int FIRST_SIZE = 8;
 
-  /// Its size is a power of two.
+  /// The ring buffer of the answers, indexed by sequence number. Its size is a power of two.
   private @Nullable Settled[] ring = new Settled[FIRST_SIZE];
 
-  /// Whether the answer at the same place was flushed.
+  /// For each slot of the ring buffer, whether its answer has been flushed.
   private boolean[] isFlushed = new boolean[FIRST_SIZE];
 
   private long acknowledged;
@@ -29,7 +29,7 @@ final class Answers {
     this.acknowledged = acknowledged;
   }
 
-  /// The number up to which the client needs no more answers.
+  /// Returns the sequence number up to which the client needs no more answers.
   long acknowledged() {
     return acknowledged;
   }
@@ -38,12 +38,16 @@ final class Answers {
     return (int) number & (ring.length - 1);
   }
 
-  /// @param number above the acknowledged one
+  /// Returns the answer with the given sequence number; null if none is stored.
+  ///
+  /// @param number must be above the acknowledged number
   @Nullable Settled get(long number) {
     return number - acknowledged > ring.length ? null : ring[place(number)];
   }
 
-  /// @param number above the acknowledged one
+  /// Stores the answer with the given sequence number.
+  ///
+  /// @param number must be above the acknowledged number
   void put(long number, Settled answer) {
     require(
         number > acknowledged && number - acknowledged <= WriteLimits.MAX_UNACKNOWLEDGED,
@@ -72,7 +76,7 @@ final class Answers {
 
   /// Whether [#flush] has passed on the answer, so that the storage engine has it or will get it.
   ///
-  /// @param number of an answer that is here
+  /// @param number the sequence number of an answer that is stored here
   boolean isFlushed(long number) {
     return isFlushed[place(number)];
   }
@@ -87,7 +91,7 @@ final class Answers {
     });
   }
 
-  /// Removes the answers up to a number.
+  /// Removes the answers up to the sequence number `upTo`, which the client has acknowledged.
   ///
   /// @param removed receives them
   void acknowledge(long upTo, Sink removed) {
@@ -102,7 +106,7 @@ final class Answers {
     pass(Long.MAX_VALUE, sink);
   }
 
-  /// Passes on the answers up to a number.
+  /// Passes the stored answers up to the sequence number `upTo` to `sink`.
   void pass(long upTo, Sink sink) {
     for (int ahead = 1; ahead <= placesUpTo(upTo); ahead++) {
       long number = acknowledged + ahead;

@@ -18,11 +18,11 @@ public final class SessionCommands {
           .withKeys(Open.class)
           .answers(Sessions::open);
 
-  /// Decides the fate of the command with this number in the session: if that command has not taken
-  /// effect yet, it never will.
+  /// The command that settles a sequence number of a session: if the command with that number has
+  /// not taken effect yet, it never will.
   public static final CommandType SETTLE = withoutRequest(11, "Settle");
 
-  /// Only acknowledges answers of the session.
+  /// The command that only acknowledges answers of a session, and changes nothing else.
   public static final CommandType ACKNOWLEDGE = withoutRequest(12, "Acknowledge");
 
   /// Opens a session that ends with a lease. Below feature level 26, the salt and the TTL are

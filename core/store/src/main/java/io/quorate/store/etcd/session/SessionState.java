@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param acknowledged commands up to this number have no effect any more
 /// @param salt the random part of its id for clients; 0 if it has none
 public record SessionState(long lease, long acknowledged, long salt) {
-  /// The salt is an optional last field, so this codec can only read a whole record, not a part of
-  /// a larger one.
+  /// The codec of a session's state. The salt is an optional last field, so the codec can only read
+  /// a whole record, not a part of a larger one.
   public static final Codec<SessionState> CODEC =
       Codec.of(
           (state, out) -> {
@@ -27,7 +27,9 @@ public record SessionState(long lease, long acknowledged, long salt) {
 
   public static final RecordType<SessionState> RECORDS = RecordType.of(MetaKey.SESSION, CODEC);
 
-  /// @param state null if the session has ended
+  /// Writes the record of a session to the memtable.
+  ///
+  /// @param state null to delete the record, because the session has ended
   public static void put(Memtable memtable, long id, @Nullable SessionState state) {
     RECORDS.put(memtable, MetaKey.SESSION.with(id), state, 0);
   }

@@ -46,7 +46,7 @@ public final class Sessions implements Subject.Digested {
   public interface Owners {
     void onSessionOpen(long session, Authority authority);
 
-    /// The lease of a session has ended.
+    /// Called when a session ends because its lease has ended.
     void onSessionEnd(long session);
   }
 
@@ -56,12 +56,12 @@ public final class Sessions implements Subject.Digested {
     final long salt;
     final Answers answers;
 
-    /// The id of the user who has opened it; 0 if there is none.
+    /// The id of the user who opened the session; 0 if there is none.
     long owner;
 
     long answerBytes;
 
-    /// Whether it is among the changed sessions.
+    /// Whether the session is in the list of sessions that have changed since the last flush.
     boolean isChanged;
 
     Session(long id, SessionState state) {
@@ -149,7 +149,7 @@ public final class Sessions implements Subject.Digested {
     return bytes;
   }
 
-  /// An upper bound for the growth of the stored answers' memory that a command causes.
+  /// Returns an upper bound for how much a command increases the memory of the stored answers.
   ///
   /// @param bytes the largest size that may be counted for the command's own answer
   public long growthBy(long id, long number, long acknowledged, long bytes) {
@@ -192,7 +192,7 @@ public final class Sessions implements Subject.Digested {
     boolean hasLevel = context.hasLevel(FeatureLevel.REVISION_FLOOR);
     var request = hasLevel ? asked : new SessionCommands.Open(lease, 0, 0);
     var grant = new Request.LeaseGrant(request.ttlSeconds(), lease);
-    // A session takes up space, like a lease.
+    // A session takes up space, so the alarms refuse it just as they refuse the grant of a lease.
     var failure = context.get(Alarms.class).refusal(grant);
 
     if (failure == Failure.NO_SPACE && hasLevel && hasReserve()) {
@@ -277,7 +277,7 @@ public final class Sessions implements Subject.Digested {
     SessionState.put(context.memtable(), id, null);
   }
 
-  /// Deletes the answers up to a number.
+  /// Deletes a session's stored answers up to the sequence number `upTo`.
   private void delete(Session session, long upTo) {
     var changes = context.memtable();
     session.answers.acknowledge(
@@ -354,14 +354,16 @@ public final class Sessions implements Subject.Digested {
         : kept;
   }
 
-  /// Alarms refuse a command only until they are disarmed, so it may take effect later.
+  /// Whether a failure comes from an alarm. Alarms refuse a command only until they are disarmed,
+  /// so the command may take effect later.
   private static boolean isTemporary(Failure why) {
     return why == Failure.NO_SPACE || why == Failure.CORRUPT;
   }
 
   private Settled store(Session session, long acknowledged, long number, Settled answer) {
     acknowledge(session, acknowledged);
-    // The command may have revoked the session's own lease.
+    // The answer is stored only if the session still exists, because the command may have revoked
+    // the session's own lease.
     if (sessions.containsKey(session.id)) {
       keep(session, number, answer);
       onChange(session);

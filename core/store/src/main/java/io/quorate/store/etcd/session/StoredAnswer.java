@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The form in which the answer to a command of a session is stored.
 public final class StoredAnswer {
-  /// Longer responses are cut.
+  /// The maximum size of a stored response. Of a longer response, only the revision and a
+  /// transaction's field `succeeded` are stored.
   public static final int MAX_BYTES = 4 << 10;
 
   /// The field `succeeded` of a `TxnResponse`, which comes first if it is true.
@@ -53,7 +54,9 @@ public final class StoredAnswer {
 
   private StoredAnswer() {}
 
-  /// @param answer null to delete it
+  /// Writes the answer to a session's command to the memtable.
+  ///
+  /// @param answer null to delete the stored answer
   public static void put(Memtable memtable, long session, long number, @Nullable Settled answer) {
     int bytes =
         answer != null && answer.answer() instanceof Outcome.Done(_, Bytes body, _)

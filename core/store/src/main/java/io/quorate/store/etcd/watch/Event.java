@@ -23,6 +23,8 @@ public final class Event {
   private @Nullable Bytes alone;
   private @Nullable Bytes withPrevious;
 
+  /// Creates the event of one change.
+  ///
   /// @param keyValue the encoded `mvccpb.KeyValue`
   /// @param previous the key-value of the key before this revision; null if the key did not exist,
   ///   or if it is not needed
@@ -33,7 +35,7 @@ public final class Event {
     this.previous = previous;
   }
 
-  /// The reverse of [#encoded].
+  /// Decodes an `mvccpb.Event`. This reverses [#encoded].
   public static Event decode(long revision, Bytes encoded) throws MalformedException {
     boolean isDelete = false;
     var keyValue = Bytes.EMPTY;
@@ -67,7 +69,7 @@ public final class Event {
     return KeyValues.ofStored(keyValue).create();
   }
 
-  /// Its size in memory, in bytes.
+  /// Returns the size of this event in memory, in bytes.
   public int size() {
     return keyValue.length() + (previous == null ? 0 : previous.length());
   }

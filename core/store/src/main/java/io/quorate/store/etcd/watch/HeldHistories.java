@@ -8,7 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The held histories of one engine. They are snapshots, which have to be closed before the engine.
+/// Tracks the open [HeldHistory] objects of one engine. Each holds a snapshot, which has to be
+/// closed before the engine.
 public final class HeldHistories {
   private final SharedEngine engine;
   private final Worker reader;
@@ -22,9 +23,9 @@ public final class HeldHistories {
     this.flusher = flusher;
   }
 
-  /// Holds everything applied so far. Must not be called after [#stop].
+  /// Returns a [HeldHistory] of everything applied so far. Must not be called after [#stop].
   ///
-  /// @param revisions the present ones
+  /// @param revisions the store's current revisions
   public HeldHistory hold(Revisions revisions) {
     var history = new HeldHistory(this, revisions);
     held.add(history);
@@ -37,7 +38,8 @@ public final class HeldHistories {
     return held.size();
   }
 
-  /// Releases all, and ends their walks, because this state is about to be replaced or closed.
+  /// Releases all held histories and ends the walks over them, because the store's state is about
+  /// to be replaced or closed.
   public void stop() {
     isStopped = true;
     List.copyOf(held).forEach(HeldHistory::release);

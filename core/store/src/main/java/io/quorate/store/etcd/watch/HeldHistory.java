@@ -15,22 +15,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only the node loop may use it.
 public final class HeldHistory {
-  /// A walk over the history. Between its steps, the reader does other work.
+  /// A read of the held history that proceeds in steps. Between the steps, the reader thread does
+  /// other work.
   public interface Walk {
-    /// The first revision.
+    /// Returns the revision at which the walk begins.
     long from();
 
-    /// Continues where the last step has ended. Runs on the reader.
+    /// Reads the next changes, continuing where the previous step ended. Runs on the reader thread.
     ///
     /// @return whether another step follows
     boolean step(History history);
 
-    /// Asked on the loop before each step.
+    /// Whether the caller no longer needs the walk. This is checked on the node loop before each
+    /// step.
     boolean isAbandoned();
   }
 
   /// Is told of the end of a walk, on the loop.
   public interface Ending {
+    /// Called when a walk over the history has ended.
+    ///
     /// @param isComplete false if the walk was abandoned, or the store was replaced or closed
     void onEnd(boolean isComplete);
   }
@@ -38,7 +42,7 @@ public final class HeldHistory {
   private final HeldHistories all;
   private final Revisions revisions;
 
-  /// The readings that wait for the snapshot.
+  /// The walks that were started before the engine's snapshot was taken, and that wait for it.
   private final List<Reading> early = new ArrayList<>();
 
   private Engine.@Nullable Snapshot snapshot;
@@ -50,7 +54,7 @@ public final class HeldHistory {
     this.revisions = revisions;
   }
 
-  /// Whether it has all changes of a revision, with their previous values.
+  /// Whether this history has all changes of a revision, with their previous values.
   public boolean covers(long revision) {
     return !isReleased && revisions.compacted() < revision && revision <= newest();
   }
@@ -60,9 +64,9 @@ public final class HeldHistory {
     return revisions.newest();
   }
 
-  /// Starts a walk. Must not be called after [#release].
+  /// Starts a walk over the held history. Must not be called after [#release].
   ///
-  /// @param ending is never called within this call
+  /// @param ending is notified when the walk ends, but never before this method returns
   public void read(Walk walk, Ending ending) {
     var reading = new Reading(walk, ending);
     readings++;
@@ -93,7 +97,7 @@ public final class HeldHistory {
     if (isReleased && readings == 0 && snapshot != null) {
       snapshot.close();
       snapshot = null;
-      all.engine().release(); // also lets it delete the files that the snapshot has kept
+      all.engine().release(); // also lets the engine delete the files that the snapshot has kept
     }
   }
 

@@ -9,8 +9,9 @@ import io.quorate.store.storage.mvcc.RetainedChanges;
 import io.quorate.store.storage.mvcc.StoreView;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over the changes in a fixed state from a revision on, in order. Initially before the
-/// first one. Not thread-safe, and valid only within the read that it is passed to.
+/// Iterates over the changes in a fixed state, in order, beginning at a given revision. The
+/// iterator is initially positioned before the first change. It is not thread-safe, and is valid
+/// only within the read that it is passed to.
 public final class History implements AutoCloseable {
   private final Keys keys;
   private final Meta.Revisions revisions;
@@ -24,7 +25,8 @@ public final class History implements AutoCloseable {
             keys, revisions, Meta.purgeProgress(state.engine()), from, revisions.newest());
   }
 
-  /// Changes below this revision are discarded; -1 if nothing was compacted.
+  /// Returns the compacted revision, below which changes are discarded; -1 before the first
+  /// compaction.
   public long compacted() {
     return revisions.compacted();
   }
@@ -39,7 +41,9 @@ public final class History implements AutoCloseable {
     return keys.walk(range, revision);
   }
 
-  /// @return false at the end
+  /// Advances to the next change.
+  ///
+  /// @return false if there is none
   public boolean next() {
     return content.next();
   }
@@ -52,6 +56,8 @@ public final class History implements AutoCloseable {
     return KeyValues.key(content.keyValue());
   }
 
+  /// Returns the current change as an event for watchers.
+  ///
   /// @param previousToo whether to read the previous key-value as well; it is missing if it was
   ///   compacted
   public Event event(boolean previousToo) {

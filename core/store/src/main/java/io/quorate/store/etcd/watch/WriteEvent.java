@@ -17,8 +17,10 @@ public final class WriteEvent {
   private final Memtable within;
   private final Keys keys;
 
-  /// @param changes without the changes of the pending deletes
-  /// @param within a memtable that contains them, and possibly others
+  /// Creates the event of a write.
+  ///
+  /// @param changes the changes of the write, without those of its pending deletes
+  /// @param within a memtable that contains these changes, and possibly others
   /// @param keys the state after the write
   public WriteEvent(
       long revision,
@@ -43,7 +45,7 @@ public final class WriteEvent {
     return pending.isEmpty();
   }
 
-  /// The number of listed changes.
+  /// Returns the number of changes that this event lists, which excludes those of pending deletes.
   public int size() {
     return changes.size();
   }
@@ -66,12 +68,16 @@ public final class WriteEvent {
         || pending.stream().anyMatch(delete -> delete.range().overlaps(range));
   }
 
-  /// @param index from 0 on
+  /// Returns the key of one of the listed changes.
+  ///
+  /// @param index the position of the change, from 0
   public Bytes key(int index) {
     return changes.get(index).key();
   }
 
-  /// @param index from 0 on
+  /// Returns one of the listed changes as an event for watchers.
+  ///
+  /// @param index the position of the change, from 0
   /// @param previousToo whether to read the previous key-value as well
   public Event event(int index, boolean previousToo) {
     var change = changes.get(index);

@@ -12,15 +12,17 @@ public interface WriteObserver {
   /// Whether the observer may read the previous value of any key. A hint for ranges of keys.
   boolean needsPrevious();
 
+  /// Called after a write that has changed keys.
+  ///
   /// @param write valid only during the call
   void onWrite(WriteEvent write);
 
-  /// A compaction is about to take effect. The observer can still hold the history that it
-  /// discards, see [HeldHistory].
+  /// Called before a compaction takes effect. The observer can still hold the history that the
+  /// compaction discards: see [HeldHistory].
   default void beforeCompaction(long revision) {}
 
-  /// An image was installed: the state is now a later one, and the writes in between were not
-  /// reported.
+  /// Called when an image was installed. The state is now a later one, and the writes in between
+  /// were not reported.
   void onReplace();
 
   /// An observer that notifies this one, then the next.
