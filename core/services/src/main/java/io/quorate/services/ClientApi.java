@@ -25,7 +25,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The declarations of all methods that clients can call. They need no running node.
+/// The declarations of all methods that clients can call. The declarations can be used without a
+/// running node.
 public final class ClientApi {
   private static final List<MethodTable<?>> OF_ALL_GROUPS =
       List.of(
@@ -65,6 +66,8 @@ public final class ClientApi {
     }
   }
 
+  /// Returns the declaration of the method with this name.
+  ///
   /// @param name a full name, such as `etcdserverpb.KV/Put`
   /// @throws IllegalArgumentException if the method has no declaration
   public static ApiMethod<?> named(String name) {

@@ -113,7 +113,7 @@ public final class ServiceWiring {
     }
   }
 
-  /// Where the groups report to.
+  /// The destinations of the latencies and log lines that the groups report.
   ///
   /// @param info takes log lines about normal operation
   /// @param slowCalls takes log lines about slow calls
@@ -317,7 +317,7 @@ public final class ServiceWiring {
         .addTo(new GroupTasks(node, replica.group()));
   }
 
-  /// Starts those parts of a group that need other groups.
+  /// Starts those parts of a group's services that depend on other groups.
   private void complete(ServedGroup services) {
     services.protectBy(() ->
         Protection.of(
@@ -331,7 +331,8 @@ public final class ServiceWiring {
 
   private Parts serve(String name, Group<Outcome> group) {
     var store = stores.take(group.number());
-    group.requireFeatureLevel(FeatureLevel.OLDEST_PEER); // see FeatureLevelRaiser
+    // holds commands until FeatureLevelRaiser has raised the level
+    group.requireFeatureLevel(FeatureLevel.OLDEST_PEER);
     group.onElectionEvent(event -> {
       var protocol = Protocols.named(group.replica().era().protocol());
       reports
@@ -362,7 +363,8 @@ public final class ServiceWiring {
     return new Parts(store, hub, lessor, services);
   }
 
-  /// Gives the changes that no client has asked for a line in the audit log, such as an expiry.
+  /// Writes a line to the audit log for each change that no client has asked for, such as the
+  /// expiry of a lease.
   private void auditOwnChanges(String group, KvStore store) {
     var log = audit;
 
@@ -408,7 +410,7 @@ public final class ServiceWiring {
             settings.services().version(),
             FeatureLevel.UNDERSTOOD);
     new DirectoryPublisher(node, group, store, publication).addTo(tasks);
-    // Operators only need to know the feature level of `default`.
+    // Only `default` logs its feature level, because operators need to know no other group's level.
     new FeatureLevelRaiser(
             node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {})
         .addTo(tasks);
@@ -458,8 +460,8 @@ public final class ServiceWiring {
     return node.members().label(replica.node());
   }
 
-  /// Adds the warnings of the process to the node's status. They come from outside, because the
-  /// node knows nothing of files and certificates. Called before the first client connects.
+  /// Adds the warnings of the process to the node's status. The caller supplies them, because the
+  /// node has no access to files and certificates. This is called before the first client connects.
   public void warnOf(Supplier<List<String>> ofProcess) {
     warnings = ofProcess;
   }

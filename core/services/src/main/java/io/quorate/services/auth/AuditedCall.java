@@ -12,8 +12,8 @@ import java.util.List;
 /// Writes the lines of one call or stream into the audit log. A change gets its line as soon as it
 /// is applied, because the call may last much longer, or fail afterwards.
 final class AuditedCall implements CallAudit {
-  /// The methods that `--audit-level writes` leaves out. Snapshots are not among them, because they
-  /// reveal all data at once.
+  /// The read methods, which `--audit-level writes` leaves out of the audit log. Snapshots are not
+  /// among them, because they reveal all data at once.
   private static final List<String> READS =
       List.of(
           ("Range RangeStream Watch LeaseTimeToLive LeaseLeases LeaseKeepAlive Acknowledge Leader"
@@ -22,7 +22,8 @@ final class AuditedCall implements CallAudit {
                   + " Permissions")
               .split(" "));
 
-  /// These methods count as reads if their request names no key to write.
+  /// The methods that run transactions. The audit log counts such a call as a read if its request
+  /// names no key to write.
   private static final List<String> TRANSACTIONS = List.of("Txn", "Commit");
 
   /// The outcomes that are logged even for reads, in gRPC's and in ZooKeeper's terms.
@@ -56,8 +57,8 @@ final class AuditedCall implements CallAudit {
     return true;
   }
 
-  /// Logs a change of keys, unless it is a tree's. A tree reports each of its requests separately,
-  /// because several of them share one command.
+  /// Logs a change of keys, unless the call is a ZooKeeper connection. A tree reports each of its
+  /// requests separately, because several requests share one command.
   @Override
   public void onChange(String group, long revision) {
     if (revision != 0 && !method.descriptor().equals(TreeService.CONNECT)) {
@@ -78,7 +79,7 @@ final class AuditedCall implements CallAudit {
   /// Writes a line for each group of a request, unless the request has succeeded and its change in
   /// that group is already logged.
   ///
-  /// @param request empty if the request must not be parsed
+  /// @param request the request's bytes; empty if the request must not be parsed
   void onRequest(Bytes request, Code outcome) {
     if (includesRead(outcome.name()) || !isRead(request)) {
       var target = method.targetOf(request, authorizer.minVersions().policy());

@@ -20,14 +20,15 @@ public record AuthPorts(
 
   /// The audit log.
   ///
-  /// @param hasReads false if it leaves out the reads that are allowed
+  /// @param hasReads false if the log leaves out the reads that were allowed
   public record Audit(Consumer<AuditRecord> lines, boolean hasReads) {}
 
   /// A slow hash for passwords.
   public interface Passwords {
     String hash(String password);
 
-    /// @param hash any text
+    /// Whether a password matches a hash. The argument `hash` may be any text, and need not be a
+    /// valid hash.
     boolean matches(String password, String hash);
 
     /// Whether a check against this hash would hold up other logins for too long.
@@ -48,7 +49,7 @@ public record AuthPorts(
     @Nullable Claims verify(String token, long nowMillis);
   }
 
-  /// What a signed token says.
+  /// The claims that a signed token carries.
   ///
   /// @param revision the revision of the policy at the time of the login. It is [Long#MAX_VALUE] if
   ///   another service issued the token without a revision, so no change of the policy ends that

@@ -56,8 +56,8 @@ import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's `Auth`, except logins: reads and changes users and roles (etcd-A1, A11, A15, A19).
-/// Permissions belong to the group that the call's metadata name.
+/// Serves etcd's `Auth` API, except logins: it reads and changes users and roles (etcd-A1, A11,
+/// A15, A19). Permissions belong to the group that is named in the call's metadata.
 ///
 /// A tenant's administrator manages that tenant's users and roles, under the short names that
 /// [PolicyView] gives them.
@@ -151,7 +151,7 @@ final class AuthService {
 
   private static final ByteString ALL_KEYS_END = ByteString.copyFrom(new byte[1]);
 
-  /// One call, with its decoded request.
+  /// One call of the `Auth` API, with its decoded request.
   private record Call<T>(Rpc.Metadata metadata, T request, Rpc.Reply reply, PolicyView view) {}
 
   private final ServedGroup served;
@@ -159,7 +159,7 @@ final class AuthService {
   private final AuthPorts.Passwords passwords;
   private final PasswordQueue queue;
 
-  /// @param served the group `default`
+  /// Creates the service on top of `served`, which is the group `default`.
   AuthService(
       ServedGroup served,
       MinPolicyVersions minVersions,
@@ -206,7 +206,8 @@ final class AuthService {
     int home = metadata.caller().home();
     var group = home == User.NO_HOME ? "" : served.store().groups().nameOf(home);
     if (group == null) {
-      reply.fail(Failure.POLICY_CHANGED); // The home has ended since the caller was checked.
+      // The caller's home group has ended since the caller was checked.
+      reply.fail(Failure.POLICY_CHANGED);
     } else {
       then.accept(
           this,
@@ -223,8 +224,8 @@ final class AuthService {
     return served.header(served.store().revision());
   }
 
-  /// Continues with the number of the group that the call names. For a tenant's role, `default`
-  /// stands for the tenant's home group.
+  /// Looks up the number of the group that the call names, and passes it to `then`. For a tenant's
+  /// role, `default` stands for the tenant's home group.
   private <T> void inGroup(Call<T> call, String roleName, ObjIntConsumer<Call<T>> then) {
     var name = call.metadata.groupName();
     var role = call.view.role(roleName);
@@ -240,7 +241,7 @@ final class AuthService {
     }
   }
 
-  // Reads
+  // The methods below read users, roles and the status of authentication.
 
   private void status(Call<AuthStatusRequest> call) {
     var policy = minVersions.policy();
@@ -327,7 +328,7 @@ final class AuthService {
     return FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel());
   }
 
-  // Changes
+  // The methods below change users, roles and the status of authentication.
 
   /// Turns authentication on. A tenant's call succeeds without a change, because authentication is
   /// always on for a tenant.
@@ -354,7 +355,8 @@ final class AuthService {
     var name = call.view.userName(call.request.getName());
     var user = call.view.user(name);
     if (user != null && user.password() == null) {
-      call.reply.fail(Failure.NO_PASSWORD_TO_CHANGE); // The policy would ignore the password.
+      // The policy would ignore a password for this user.
+      call.reply.fail(Failure.NO_PASSWORD_TO_CHANGE);
       return;
     }
     if (!call.request.getPassword().isEmpty()) {
@@ -426,12 +428,12 @@ final class AuthService {
         group, type, Bytes.of(key.toByteArray()), Bytes.of(rangeEnd.toByteArray()));
   }
 
-  /// Proposes a change of the policy, and answers when the groups have raised their minimum
+  /// Proposes a change of the policy, and answers when the groups have raised their minimum policy
   /// versions. A failed change waits for that too, because it may be the retry of a change that was
   /// applied but not answered.
   ///
   /// This node may have checked the caller against an outdated policy, so the group `default`
-  /// checks it again when it applies the change.
+  /// checks the caller again when it applies the change.
   private void propose(Call<?> call, PolicyChange change) {
     var command = change.command();
     if (command.request().length() > Policy.MAX_RECORD_BYTES) {

@@ -35,7 +35,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   private final long beganAt;
   private @Nullable Demand demand;
 
-  /// Makes the service stop waiting; null if the service is not waiting.
+  /// The action that cancels the service's wait; null if the service is not waiting.
   private @Nullable Runnable cancel;
 
   private int retries;
@@ -44,7 +44,8 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   private boolean hasReachedGate;
   private boolean hasWaitedForMemory;
 
-  /// Whether an operator asks for the status or the load, which must work under any load.
+  /// Whether this call is an operator's request for the status or the load, which must work under
+  /// any load.
   private boolean isPrivileged;
 
   AuthorizedCall(
@@ -100,7 +101,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
 
   private void run() {
     if (retries > 0) {
-      authorizer.identify(caller, metadata); // the newest policy may know its user
+      authorizer.identify(caller, metadata); // the newest policy may know the caller's user
     }
     caller.onRouted();
     hasReachedGate = true;
@@ -127,7 +128,8 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     rpc.call(metadata.by(caller), request, this);
   }
 
-  /// Continues if the newest policy allows the call.
+  /// Checks the call again against the newest policy, and runs `then` if that policy allows the
+  /// call.
   private void retry(Runnable then) {
     if (++retries > MAX_RETRIES) {
       refuse(RpcError.of(Failure.POLICY_CHANGED));
@@ -155,7 +157,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     }
   }
 
-  // The service's answer
+  // The methods below receive the service's answer, and pass it on to the client.
 
   @Override
   public void metadata(String key, String value) {
@@ -266,6 +268,8 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     }
   }
 
+  /// Ends the call: releases its memory, and records its outcome.
+  ///
   /// @param error null if the call has succeeded
   private void end(int responseBytes, @Nullable RpcError error) {
     isAnswered = true;

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One stream between its client and its service. Checks each request, and holds responses back
-/// until it is known that the stream is still authorized.
+/// Relays one stream between its client and its service. It checks each request, and holds
+/// responses back until it is known that the stream is still authorized.
 ///
 /// While responses are held back, the service sees a client that does not read. So a watcher gets
 /// no events then, and none of its events have to be dropped.
@@ -36,17 +36,17 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   private final LargeRequests.Intake intake;
   private final boolean isMetered;
 
-  /// Null until the stream is allowed.
+  /// The service's receiver of requests; null until the stream has been authorized.
   private StreamRpc.@Nullable Requests service;
 
   /// The request that determines which rights the stream needs. It is null before that request
   /// arrives, and for watch streams.
   private @Nullable Bytes first;
 
-  /// The version of the policy under which the whole stream was last found allowed.
+  /// The version of the policy under which the whole stream was last found to be allowed.
   private long allowedIn;
 
-  /// What the client has sent during a check.
+  /// The input that the client has sent while its rights were being checked, waiting to be handled.
   private final ArrayDeque<Runnable> arrived = new ArrayDeque<>();
 
   /// Responses that wait until the stream is known to be still authorized.
@@ -130,18 +130,18 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   private void open() {
     caller.onRouted();
-    authorizer.identify(caller, metadata); // the newest policy may know its user
+    authorizer.identify(caller, metadata); // the newest policy may know the caller's user
     allowedIn = caller.permit().version();
     authorizer.add(this);
     service = rpc.open(metadata.by(caller), new Responses());
   }
 
-  // The client's side
+  // The methods below handle what the client sends.
 
   @Override
   public void onRequest(Bytes request) {
-    // A frame for a tree does not count as a call, because the tree itself counts the requests in
-    // it.
+    // A message of a ZooKeeper connection does not count as a call, because the tree itself counts
+    // the requests in that message.
     count(isOfTree() ? 0 : 1, request.length(), 0, null);
     arrived.addLast(() -> take(request));
     takeArrived();
@@ -285,7 +285,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     authorizer.remove(this);
   }
 
-  // Changes of the policy
+  // The methods below keep the stream authorized when the policy of users and roles changes.
 
   private boolean maySend() {
     var minVersions = authorizer.minVersions();
@@ -316,8 +316,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     }
   }
 
-  /// Checks the stream against the newest policy. The check begins in a later turn, because a
-  /// failure would close watchers while their hub iterates over them.
+  /// Checks the stream against the newest policy. The check begins in a later turn of the loop,
+  /// because a failure would close watchers while their hub iterates over them.
   private void catchUp() {
     if (!isCatchingUp) {
       isCatchingUp = true;
@@ -354,10 +354,11 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     onReady();
   }
 
-  // The service's side
+  // The class below receives what the service sends, and passes it on to the client.
 
   private final class Responses implements StreamRpc.Responses {
-    /// Releases the memory of the earlier requests, because the service is done with them.
+    /// Asks the client for its next request. This also releases the memory of the earlier requests,
+    /// because the service is done with them.
     @Override
     public void requestNext() {
       intake.release();
@@ -369,7 +370,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
       return isOpen() && client.isReady() && hasRoom();
     }
 
-    /// Whether the caller's account has room for responses. If not, the stream resumes when it has.
+    /// Whether the caller's account has room for responses. If not, the stream resumes as soon as
+    /// the account has room.
     private boolean hasRoom() {
       return method.limitsItself()
           || caller.charge().hasRoomOrAwaits(0, AuthorizedStream.this::onReady);

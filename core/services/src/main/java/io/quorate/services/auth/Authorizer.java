@@ -59,7 +59,7 @@ public final class Authorizer {
   interface Lasting {
     void onPolicyChange();
 
-    /// Called when any token has been logged out.
+    /// Tells this call that some token, which need not be its own, has been logged out.
     void onLogout();
   }
 
@@ -116,7 +116,7 @@ public final class Authorizer {
                 new AuthorizedStream(this, method, rpc, metadata, responses, isMetered).begin());
   }
 
-  /// The logins that had a wrong password or an unknown name.
+  /// The number of logins that failed because of a wrong password or an unknown user name.
   public long failedLogins() {
     return delays.failures();
   }
@@ -125,18 +125,19 @@ public final class Authorizer {
     return minVersions;
   }
 
-  /// Runs an action in the next turn.
+  /// Runs an action in the next turn of the node loop.
   void later(Runnable action) {
     node.after(0, action);
   }
 
-  /// See [ResponseWait#begin].
+  /// Lets a read wait until its caller's account has room for a response of `bytes` bytes: see
+  /// [ResponseWait#begin].
   void awaitResponse(Charge charge, long bytes, Consumer<Boolean> then) {
     ResponseWait.begin(node, charge, bytes, then);
   }
 
-  /// Creates the caller object for one call. Whoever uses this method must release that object's
-  /// charge.
+  /// Creates the [CheckedCaller] for one call. The code that calls this method must release that
+  /// object's memory charge.
   CheckedCaller caller(
       ApiMethod<?> method, Rpc.Metadata metadata, Responder client, Supplier<Demand> standing) {
     var timer = method.isTimed() ? slowCalls.newTimer() : CallTimer.NONE;
@@ -163,9 +164,10 @@ public final class Authorizer {
         minVersions.policy().isEnabled() ? logins.userOf(metadata.credentials()) : null);
   }
 
-  /// Moves a call to the account of its caller.
+  /// Identifies the caller, and moves the call's memory charge to that caller's account.
   ///
-  /// @return whether the caller has all rights
+  /// @return whether the caller has all rights, which is so for `root` and while authentication is
+  ///   off
   boolean identify(CheckedCaller caller, Rpc.Metadata metadata) {
     boolean hasUsers = minVersions.policy().isEnabled();
     var user = hasUsers ? caller.claimedUser() : null;
@@ -178,7 +180,7 @@ public final class Authorizer {
   /// Charges a call to an account. A user with a home group is charged in that group, whichever
   /// group the call names.
   ///
-  /// @return the group of the account
+  /// @return the name of the group to which the account belongs
   private String identify(Charge charge, Rpc.Metadata metadata, @Nullable User user) {
     var directory = served.store().groups();
     var group = metadata.groupName();

@@ -48,13 +48,13 @@ final class CheckedCaller implements Caller {
 
   private Permit permit = Permit.ANONYMOUS;
 
-  /// The token's user at the time when the token was first accepted. A call continues even if its
-  /// token expires later.
+  /// The token's user as it was when the token was first accepted. It is kept because a call
+  /// continues even if its token expires later.
   private @Nullable User loggedIn;
 
   private @Nullable Token acceptedToken;
 
-  /// The home of the user, as of the last check that has found the user.
+  /// The user's home group, as of the last check that found the user.
   private int home = User.NO_HOME;
 
   /// Whether the call has been routed to its group. From then on, a change of the user's home group
@@ -64,10 +64,10 @@ final class CheckedCaller implements Caller {
   /// The user's name for the audit log; empty if no user is known.
   private String name = "";
 
-  /// Null until it is known whose call it is.
+  /// The meter that counts this call's traffic; null until the caller has been identified.
   private Traffic.@Nullable Meter meter;
 
-  /// Null if there is no audit log.
+  /// The writer of this call's lines in the audit log; null if there is no audit log.
   private @Nullable AuditedCall audited;
 
   CheckedCaller(
@@ -126,7 +126,8 @@ final class CheckedCaller implements Caller {
     return requireNonNullElse(audited, CallAudit.NONE);
   }
 
-  /// See [AuditedCall#onRequest].
+  /// Writes the outcome of a request to the audit log, if there is one: see
+  /// [AuditedCall#onRequest].
   void audit(Bytes request, Code outcome) {
     if (audited != null) {
       audited.onRequest(request, outcome);
@@ -161,7 +162,7 @@ final class CheckedCaller implements Caller {
     return user == null || user.roles().isEmpty();
   }
 
-  /// The user whom the credentials name, as the present policy has that user; null if the user's
+  /// Returns the current policy's record of the user whom the credentials name; null if the user's
   /// login has ended.
   private @Nullable User currentUser() {
     var claimed = claimedUser();
@@ -178,7 +179,7 @@ final class CheckedCaller implements Caller {
     return acceptedToken != null && logins.isLoggedOut(acceptedToken);
   }
 
-  /// Whether a token was accepted earlier.
+  /// Whether this call has presented a token that an earlier check accepted.
   boolean hasLoggedIn() {
     return loggedIn != null;
   }
@@ -188,7 +189,8 @@ final class CheckedCaller implements Caller {
     return permit.version() < minVersions.policy().versionOf(home);
   }
 
-  /// Whether data may be sent without another check.
+  /// Whether the last check of the caller's rights is still current, so that data may be sent
+  /// without another check.
   boolean isCurrent() {
     return !isOutdated() && !minVersions.isBehind(home);
   }
@@ -218,10 +220,10 @@ final class CheckedCaller implements Caller {
     return passes;
   }
 
-  /// Continues if authentication is off, or if the caller is a known user. This does not yet
+  /// Runs `then` if authentication is off, or if the caller is a known user. This does not yet
   /// authorize any request.
   ///
-  /// @param failed takes the error if the newest policy is out of reach
+  /// @param failed receives the error if this node cannot catch up with the newest policy
   void requireUser(Runnable then, Consumer<Failure> denied, Consumer<RpcError> failed) {
     if (!isStranger()) {
       then.run();
@@ -250,9 +252,10 @@ final class CheckedCaller implements Caller {
     return minVersions.policy().isEnabled() && claimedUser() == null;
   }
 
-  /// Checks a request against this node's policy. If that denies it, checks it against the newest.
+  /// Checks a request against this node's copy of the policy. If that copy denies the request, the
+  /// node catches up and checks it against the newest policy.
   ///
-  /// @param failed takes the error if the newest policy is out of reach
+  /// @param failed receives the error if this node cannot catch up with the newest policy
   void check(
       Supplier<Demand> demand,
       Runnable allowed,
@@ -282,7 +285,8 @@ final class CheckedCaller implements Caller {
         failed);
   }
 
-  /// Why this node's policy denies a request. Returns null and renews the permit if it does not.
+  /// Returns the reason why this node's policy denies a request. If the policy allows the request,
+  /// this method renews the caller's permit and returns null.
   @Nullable Failure denial(Supplier<Demand> asked) {
     var policy = minVersions.policy();
     if (!policy.isEnabled()) {
@@ -297,7 +301,7 @@ final class CheckedCaller implements Caller {
         && demand.invalid() == null
         && method.scope().isRouted()
         && hasHome()) {
-      demand = Demand.ANY_USER; // a stream in `default` needs no user, but one in a home does
+      demand = Demand.ANY_USER; // a stream needs no user in `default`, but does in a home group
     }
     var suffices = demand.suffices();
     if (suffices == null) {

@@ -10,7 +10,8 @@ import java.util.ArrayDeque;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Holds the responses of a stranger's stream back until the [TreeGuard] has allowed them.
+/// Holds back the responses of a stream from an untrusted caller (a *stranger*) until the
+/// [TreeGuard] has allowed them.
 final class GuardedStream implements StreamRpc.Responses {
   private final StreamRpc.Responses client;
   private final Scheduler node;
@@ -22,8 +23,11 @@ final class GuardedStream implements StreamRpc.Responses {
   private boolean isAwaited;
   private boolean isOver;
 
+  /// Creates a guard for the responses of one stream.
+  ///
   /// @param checksEach whether each request and response needs a check, or only the first response
-  /// @param check takes what to do if the stream is allowed, and if it is not
+  /// @param check checks the stream, and then runs its first argument if the stream is allowed, or
+  ///   else passes the error to its second
   GuardedStream(
       StreamRpc.Responses client,
       Scheduler node,
@@ -64,8 +68,8 @@ final class GuardedStream implements StreamRpc.Responses {
     }
   }
 
-  /// Fails the stream. The service is told in a later turn, because it may be iterating over its
-  /// streams at this moment.
+  /// Fails the stream. The service is notified in a later turn of the loop, because it may be
+  /// iterating over its streams at this moment.
   private void refuse(RpcError why) {
     if (!isOver) {
       fail(why);

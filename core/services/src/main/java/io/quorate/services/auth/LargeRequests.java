@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 /// The checks that come before a large request is parsed: the number of its parts, the room in its
 /// account, and whether its caller is a user.
 ///
-/// Small requests skip these checks. They cost little, and so their errors keep etcd's order.
+/// Small requests skip these checks. They cost little to parse, and skipping the checks keeps their
+/// errors in the same order as in etcd.
 final class LargeRequests {
   private static final int MAX_SMALL_BYTES = 4 << 10;
 
@@ -18,15 +19,15 @@ final class LargeRequests {
   /// `--max-txn-ops` allows.
   private static final long BASE_PARTS = 50_000;
 
-  /// The parts of one transaction operation: a compare, and two messages in each of the two
-  /// branches.
+  /// The number of message parts that one operation of a transaction may need: a compare, and two
+  /// messages in each of the two branches.
   private static final long PARTS_PER_OP = 5;
 
   /// How many copies of a request are in memory. It is copied once, into its command or into its
   /// parsed form.
   private static final long COPIES = 2;
 
-  /// Estimated heap use of a parsed part.
+  /// The estimated heap use of one parsed part of a request, in bytes.
   private static final long PART_BYTES = 128;
 
   private final long maxParts;
@@ -35,7 +36,8 @@ final class LargeRequests {
     this.maxParts = BASE_PARTS + PARTS_PER_OP * maxTxnOps;
   }
 
-  /// The large requests of one call or stream.
+  /// Checks the large requests of one call or stream before they are parsed, and accounts for their
+  /// memory.
   final class Intake {
     private final ApiMethod<?> method;
     private final CheckedCaller caller;
@@ -43,6 +45,8 @@ final class LargeRequests {
     private long bytes;
     private boolean mayParse = true;
 
+    /// Creates the checks for one call or stream.
+    ///
     /// @param identify moves the call to the account of its caller
     Intake(ApiMethod<?> method, CheckedCaller caller, Runnable identify) {
       this.identify = identify;
@@ -50,9 +54,10 @@ final class LargeRequests {
       this.caller = caller;
     }
 
-    /// Continues if a request may be parsed. Its memory counts until [#release].
+    /// Runs `then` if a request may be parsed. The request's memory counts against the caller's
+    /// account until [#release].
     ///
-    /// @param failed takes the error if the newest policy is out of reach
+    /// @param failed receives the error if this node cannot catch up with the newest policy
     void take(Bytes request, Runnable then, Consumer<Failure> refused, Consumer<RpcError> failed) {
       mayParse = request.length() <= MAX_SMALL_BYTES;
       if (mayParse) {
@@ -80,7 +85,7 @@ final class LargeRequests {
       }
     }
 
-    /// Whether the last request has passed the checks.
+    /// Whether the last request has passed the checks, and so may be parsed.
     boolean mayParse() {
       return mayParse;
     }

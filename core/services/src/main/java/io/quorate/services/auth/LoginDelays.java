@@ -24,7 +24,8 @@ final class LoginDelays {
 
   private static final int FREE_ATTEMPTS = 3;
 
-  /// The longest delay. It is only a second, because `etcdctl` gives a login only two seconds.
+  /// The longest delay of a login attempt. It is only a second, because `etcdctl` gives a login
+  /// only two seconds.
   private static final long LONGEST_NANOS = 1_000_000_000;
 
   private static final int DOUBLINGS = 3;
@@ -48,7 +49,7 @@ final class LoginDelays {
 
   private record Attempt(Rpc.Reply reply, Runnable check, long arrival) {}
 
-  /// The attempts of a source since its last success.
+  /// The login attempts of one [Source] since its last successful login.
   private static final class History {
     final ArrayDeque<Attempt> waiting = new ArrayDeque<>(0);
     long begun;
@@ -98,8 +99,8 @@ final class LoginDelays {
   /// Runs the check of a password when its delay is over. The delay comes before the check, because
   /// a guesser would not wait for a late refusal.
   ///
-  /// @param reply fails if too many attempts wait, if its turn does not come in time, or if the
-  ///   call is cancelled
+  /// @param reply is failed if too many attempts are waiting, if this attempt's turn does not come
+  ///   in time, or if the call is cancelled
   void admit(Source source, Rpc.Reply reply, Runnable check) {
     var history = historyOf(source);
     boolean isKnown = successful.contains(source);
@@ -140,7 +141,8 @@ final class LoginDelays {
     });
   }
 
-  /// The newest attempt goes first, so that a user need not wait for all guesses of an attacker.
+  /// Begins the next waiting login attempt of a source, once its delay is over. The newest attempt
+  /// goes first, so that a user need not wait for all guesses of an attacker.
   private void beginNewest(History history) {
     // A timer that was set before a cancellation may fire while the delay is still running. It does
     // nothing, because a newer timer exists then.

@@ -28,7 +28,8 @@ import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's `Authenticate`: checks a password, and answers with a token (etcd-A16). Also ends tokens.
+/// Serves etcd's `Authenticate`, which checks a password and answers with a token (etcd-A16). It
+/// also serves logouts, which end tokens.
 final class LoginService {
   static final MethodTable<LoginService> METHODS =
       MethodTable.of(
@@ -46,7 +47,7 @@ final class LoginService {
   private final LoginDelays delays;
   private final Forwarder forwarder;
 
-  /// @param served the group `default`
+  /// Creates the service on top of `served`, which is the group `default`.
   LoginService(
       ServedGroup served,
       Logins logins,
@@ -130,8 +131,8 @@ final class LoginService {
     }
   }
 
-  /// Answers with the token. A user with a home group gets no Raft term in the header, because its
-  /// client would compare that term with the terms of its home group.
+  /// Answers a successful login with its token. A user with a home group gets no Raft term in the
+  /// header, because its client would compare that term with the terms of its home group.
   private void answer(User user, String token, Rpc.Reply reply) {
     var header = served.header(served.store().revision()).toBuilder();
     if (user.home() != User.NO_HOME) {
@@ -170,9 +171,10 @@ final class LoginService {
     }
   }
 
-  /// Continues when the reachable nodes have caught up with `default`. It calls `AuthStatus` at
-  /// each of them, because a node catches up before it answers that method. A logout does not count
-  /// as a change of the policy, because any user could then hold up all calls by logging out.
+  /// Runs `then` when the reachable nodes have caught up with `default`, and so have applied a
+  /// logout. It calls `AuthStatus` at each of them, because a node catches up before it answers
+  /// that method. A logout does not count as a change of the policy, because any user could then
+  /// hold up all calls by logging out.
   private void awaitOtherNodes(Runnable then) {
     var node = served.node();
     var others =

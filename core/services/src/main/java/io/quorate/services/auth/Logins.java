@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Logins {
   private static final int TOKEN_BYTES = 16;
 
-  /// The user of a token.
+  /// A valid token together with its user.
   ///
   /// @param isOld whether the token is a signed one from before the last change of the policy. It
   ///   is always false for a user with a home group, so that one tenant's changes cannot invalidate
@@ -40,13 +40,13 @@ final class Logins {
   private final AuthPorts ports;
   private final MessageDigest sha256 = SnapshotFormat.digest();
 
-  /// The hashes of the tokens that this node is extending.
+  /// The hashes of the tokens whose lifetime this node is currently extending.
   private final Set<Bytes> extending = new TreeSet<>();
 
   private Tokens seenLogouts;
   private long seenAdditions;
 
-  /// @param served the group `default`
+  /// Creates the token registry on top of `served`, which is the group `default`.
   Logins(ServedGroup served, AuthPorts ports) {
     this.node = served.node();
     this.served = served;
@@ -96,8 +96,8 @@ final class Logins {
     return name == null ? null : policy().user(name);
   }
 
-  /// The login of a token; null if this node knows none. Random tokens also work at a node that
-  /// signs its own, so that a cluster can change over node by node.
+  /// Returns the login of a token; null if this node knows none. Random tokens also work at a node
+  /// that signs its own tokens, so that a cluster can switch to signed tokens node by node.
   @Nullable Login find(String token) {
     var signed = ports.signedTokens();
     return signed != null && token.indexOf('.') >= 0
@@ -107,8 +107,9 @@ final class Logins {
 
   private @Nullable Login ofClaims(AuthPorts.@Nullable Claims claims) {
     var user = claims == null ? null : policy().user(claims.user());
-    // A token carries the revision that clients see, which is the policy's version plus one. So
-    // `<=` refuses the tokens from before the last change of the password.
+    // A token carries the revision that clients see, which is the policy's version plus one. The
+    // comparison with `<=` therefore refuses the tokens from before the last change of the
+    // password.
     if (claims == null || user == null || claims.revision() <= user.passwordVersion()) {
       return null;
     }

@@ -26,8 +26,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Raises the minimum versions of the groups to the version of the policy, and reports whether this
-/// node's policy is behind a minimum version.
+/// Raises each group's minimum policy version, below which the group applies no command, to the
+/// current version of the policy of users and roles. It also reports whether this node's copy of
+/// the policy is older than one of these minimum versions.
 public final class MinPolicyVersions {
   private static final long RETRY_NANOS = 1_000_000_000;
 
@@ -36,19 +37,22 @@ public final class MinPolicyVersions {
   private final GroupRegistry groups;
   private final Participants participants;
 
-  /// The groups that this node leads, and whose minimum version it is raising.
+  /// The groups that this node leads, and whose minimum policy version it is currently raising.
   private final Set<Integer> raising = new TreeSet<>();
 
-  /// The highest minimum version that this node has applied in any group.
+  /// The highest minimum policy version that this node has applied in any group.
   private long highest;
 
-  /// The minimum versions that were above this node's policy when it applied them, by group.
+  /// The minimum policy versions, by group, that were newer than this node's policy when the node
+  /// applied them.
   private final Map<Integer, Long> ahead = new TreeMap<>();
 
   private Runnable listener = () -> {};
   private long seenVersion;
   private boolean isPlanned;
 
+  /// Creates the tracker of minimum policy versions.
+  ///
   /// @param ofDefault the group `default`
   public MinPolicyVersions(ServedGroup ofDefault, GroupRegistry groups, Participants participants) {
     this.participants = participants;
@@ -57,10 +61,11 @@ public final class MinPolicyVersions {
     this.groups = groups;
   }
 
-  /// Follows the minimum version of a group, and raises it whenever this node leads the group.
+  /// Tracks the minimum policy version of a group, and raises it whenever this node leads the
+  /// group.
   public void serve(ServedGroup group) {
     // An earlier replica of this group may have stopped while it was raising the minimum version,
-    // and so have left its entry behind.
+    // and so have left the group in the set `raising`.
     raising.remove(group.number());
     group.store().observe(CommandAuthorizer.Observer.class, () -> onMinVersion(group));
     group.group().onLeadership(_ -> raiseIfLeader(group));
@@ -68,18 +73,19 @@ public final class MinPolicyVersions {
     raiseIfLeader(group);
   }
 
-  /// Sets the action that runs in the turn after a change of the policy.
+  /// Sets the action that runs in the next turn of the loop after the policy of users and roles has
+  /// changed.
   void onPolicyChange(Runnable action) {
     listener = action;
   }
 
-  /// This node's copy of the policy.
+  /// This node's copy of the policy of users and roles.
   Policy policy() {
     return ofDefault.store().policy();
   }
 
-  /// Whether this node's policy is older than a minimum version that it has applied. A group may
-  /// then have data here that a newer policy protects.
+  /// Whether this node's policy is older than a minimum policy version that the node has applied in
+  /// a group. That group's local replica may then hold data that a newer policy protects.
   ///
   /// @param home the caller's home group, if any. A caller with a home reaches no other group, so
   ///   only that group counts
@@ -147,13 +153,17 @@ public final class MinPolicyVersions {
         why -> failed.accept(RpcError.of(why)));
   }
 
-  /// Continues when the minimum versions of all groups cover the changes that this node has
-  /// applied.
+  /// Runs `then` when the minimum policy versions of all groups cover the changes of the policy
+  /// that this node has applied.
   public void whenRaised(Runnable then, Consumer<RpcError> failed) {
     whenRaised(User.NO_HOME, then, failed);
   }
 
-  /// @param home the only group to wait for, after a tenant's change; [User#NO_HOME] for all
+  /// Runs `then` when the minimum policy version of one group, or of all groups, covers the changes
+  /// of the policy that this node has applied.
+  ///
+  /// @param home the only group to wait for, after a tenant's change; [User#NO_HOME] to wait for
+  ///   all groups
   void whenRaised(int home, Runnable then, Consumer<RpcError> failed) {
     groups.whenCurrent(() -> {
       var numbers = new TreeSet<Integer>();
@@ -200,7 +210,8 @@ public final class MinPolicyVersions {
             .formatted(why));
   }
 
-  /// Continues when this node has all changes of the policy that were answered before this call.
+  /// Runs `then` when this node has applied all changes of the policy that were answered before
+  /// this call.
   void catchUp(Runnable then, Consumer<RpcError> failed) {
     var outOfService = node.outOfService();
     if (outOfService != null) {

@@ -26,13 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// must not use up the memory of that user's account.
 ///
 /// If many jobs of one user and address wait, the newest runs first. The callers of the oldest jobs
-/// are about to give up, so in the order of arrival nobody would get an answer in time.
+/// are about to time out, so if jobs ran in the order of arrival, no caller would get an answer in
+/// time.
 final class PasswordQueue {
   /// The maximum number of waiting jobs per user and address. A further job displaces the oldest.
   private static final int MAX_IN_LINE = 256;
 
-  /// Up to this many waiting jobs of a sender run oldest first. That is about half a second of
-  /// work.
+  /// While a sender has at most this many waiting password jobs, they run oldest first. That many
+  /// jobs are about half a second of work.
   private static final int MAX_IN_ORDER = 8;
 
   private static final class Job<T> {
@@ -77,8 +78,11 @@ final class PasswordQueue {
     submit(metadata.caller().permit().user(), metadata.credentials().address(), reply, work, then);
   }
 
+  /// Adds a job to the line of a user at an address.
+  ///
   /// @param user null if no such user exists
-  /// @param reply fails if too many jobs wait, or if the call is cancelled before its turn
+  /// @param reply is failed if too many jobs are waiting, or if the call is cancelled before its
+  ///   turn
   <T> void submit(
       @Nullable User user, String address, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
     var sender =
@@ -100,8 +104,8 @@ final class PasswordQueue {
     runNext();
   }
 
-  /// Creates the line of a sender. In the tree of accounts, the address is on the second level, and
-  /// the user on the third.
+  /// Creates the line of waiting jobs for a sender. In the queue's tree of accounts, the address is
+  /// on the second level, and the user on the third.
   private Line open(Sender sender) {
     var charge = accounts.openAlone(sender.user, () -> {}, 0);
     charge.chargeTo(String.valueOf(sender.home), sender.address);
@@ -110,8 +114,8 @@ final class PasswordQueue {
     return line;
   }
 
-  /// Runs the second job of a call ahead of all waiting jobs. Call this when the first job has
-  /// ended.
+  /// Runs the second job of a call ahead of all waiting jobs. Call this method when the call's
+  /// first job has ended.
   <T> void continueWith(Supplier<T> work, Consumer<T> then) {
     require(!isRunning, "a job of the password queue is still running");
     run(new Job<>(work, then, _ -> {}));

@@ -36,7 +36,7 @@ final class PermissionService {
 
   private final ServedGroup served;
 
-  /// @param served the group `default`
+  /// Creates the service on top of `served`, which is the group `default`.
   PermissionService(ServedGroup served) {
     this.served = served;
   }

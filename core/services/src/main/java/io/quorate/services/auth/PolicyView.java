@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// [Tenant], under short names. Any other caller sees everything, under full names.
 ///
 /// @param home the caller's home group, or [User#NO_HOME]
-/// @param group the name of that home
+/// @param group the name of that home group
 record PolicyView(Policy policy, int home, String group) {
   boolean isOfTenant() {
     return home != User.NO_HOME;
@@ -27,7 +27,7 @@ record PolicyView(Policy policy, int home, String group) {
     return user != null && user.isOwner() && user.home() == home ? given : roleName(given);
   }
 
-  /// The stored name of a role.
+  /// Returns the name under which the policy stores the role that the caller calls `given`.
   String roleName(String given) {
     return isOfTenant() ? Tenant.fullName(given, group) : given;
   }
@@ -62,7 +62,8 @@ record PolicyView(Policy policy, int home, String group) {
         : policy.users().keySet();
   }
 
-  /// A user whose short name is the owner's name appears under its full name.
+  /// Returns the name under which the caller sees a stored user. That is normally the short name,
+  /// but a user whose short name equals the name of the group's owner appears under its full name.
   private String shownUser(String stored) {
     var shortName = Tenant.shortName(stored, group);
     boolean isOwner = requireNonNull(policy.user(stored)).isOwner();

@@ -10,10 +10,11 @@ import io.quorate.services.rpc.ApiMethod;
 import java.io.IOException;
 
 /// Counts the *parts* of an encoded request: its messages, the elements of its lists, and its
-/// unknown fields. A parser makes objects for each part, and two bytes can encode one. The count
-/// allocates nothing.
+/// unknown fields. The number matters because a parser creates objects for each part, and a part
+/// can be encoded in only two bytes. Counting allocates nothing.
 final class RequestParts {
-  /// The maximum nesting depth. The parsers already refuse messages at a lower depth than this.
+  /// The maximum nesting depth of the messages in a request. The parsers already refuse messages at
+  /// a lower depth than this.
   private static final int MAX_DEPTH = 300;
 
   private final CodedInputStream in;
@@ -25,12 +26,14 @@ final class RequestParts {
     this.most = most;
   }
 
-  /// @param most the count stops above this number
-  /// @return -1 if the request is malformed
+  /// Counts the parts of an encoded request of a method.
+  ///
+  /// @param most counting stops once the count exceeds this number
+  /// @return the number of parts, or -1 if the request is malformed
   static long of(ApiMethod<?> method, Bytes request, long most) {
     if (!(method.descriptor().getSchemaDescriptor()
         instanceof ProtoMethodDescriptorSupplier schema)) {
-      return 0; // not protobuf: its service limits what it decodes
+      return 0; // the request is not protobuf, and its service limits what it decodes
     }
     var parts = new RequestParts(request, most);
     try {
@@ -40,6 +43,8 @@ final class RequestParts {
     }
   }
 
+  /// Adds the parts of one message to the count.
+  ///
   /// @return false if the message is nested too deeply
   private boolean add(Descriptor type, int depth) throws IOException {
     int openGroups = 0;

@@ -15,7 +15,8 @@ final class ResponseWait {
   private final Node<?> node;
   private final Charge charge;
 
-  /// Null once the wait is over, so that the timer does not keep the request in memory.
+  /// The callback for the end of the wait. It is set to null once the wait is over, so that the
+  /// timer does not keep the request in memory.
   private @Nullable Consumer<Boolean> then;
 
   private ResponseWait(Node<?> node, Charge charge, Consumer<Boolean> then) {
@@ -24,13 +25,18 @@ final class ResponseWait {
     this.then = then;
   }
 
-  /// @param then learns whether the response has room now
+  /// Starts to wait until the caller's account has room for a response of `bytes` bytes.
+  ///
+  /// @param then runs at the end of the wait, with true if the response now has room
   static void begin(Node<?> node, Charge charge, long bytes, Consumer<Boolean> then) {
     var wait = new ResponseWait(node, charge, then);
     charge.awaitResponse(bytes, () -> wait.end(charge.hasRoom(bytes)));
     wait.continueWhileClientReads(charge.patience());
   }
 
+  /// Sets a timer that ends the wait, unless the client has read more data by then and the call may
+  /// still wait.
+  ///
   /// @param patience the time for which the call may still wait
   private void continueWhileClientReads(long patience) {
     long sentBytes = charge.sentBytesOfConnection();

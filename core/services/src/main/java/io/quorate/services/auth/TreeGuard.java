@@ -31,18 +31,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the client port from bypassing the ACLs of trees while authentication is off. A *stranger*
-/// is a caller on another host without a verified certificate. It may not use a tree that has a
-/// restricting ACL, nor gain the rights or the data of the whole cluster while there is such a
-/// tree.
+/// is a caller on another host without a verified certificate. A stranger may not use a tree that
+/// has a restricting ACL, nor gain the rights or the data of the whole cluster while there is such
+/// a tree.
 public final class TreeGuard {
-  /// @param isOn false if the operator allows the bypass
+  /// The settings that decide which ZooKeeper trees are protected from untrusted callers on the
+  /// client port.
+  ///
+  /// @param isOn false if the operator allows the client port to bypass the ACLs
   /// @param served the trees that this node has a port for. They count as protected if no replica
   ///   can tell whether they are
   /// @param withLogin the trees whose ports admit no anonymous client. They are protected even
   ///   without an ACL
   public record Settings(boolean isOn, Set<String> served, Set<String> withLogin) {}
 
-  /// These methods neither show nor change a znode, and give no rights. The others are guarded.
+  /// The methods that need no guard, because they neither show nor change a znode, and give no
+  /// rights. All other methods are guarded.
   private static final List<String> HARMLESS =
       List.of(
           ("AuthStatus Authenticate UserGet UserList RoleGet RoleList Status Alarm Defragment"
@@ -50,7 +54,8 @@ public final class TreeGuard {
                + " List Overview Activity Create Switch Resolve Takeovers State Stop Start")
               .split(" "));
 
-  /// These methods are called in one group, but give a new node the data of all groups.
+  /// The methods that are called in one group, but concern all groups because they give a new node
+  /// the data of all groups.
   private static final List<String> OF_CLUSTER = List.of("MemberAdd", "MemberUpdate");
 
   /// A read that tests whether a group on another node is protected. The node with the replica
@@ -68,7 +73,8 @@ public final class TreeGuard {
   private final Settings settings;
   private final int maxTxnOps;
 
-  /// Groups on other nodes that can never become trees. Their transactions need no further probe.
+  /// The groups on other nodes that can never become ZooKeeper trees. Their transactions need no
+  /// further probe for restricting ACLs.
   private final BitSet plain = new BitSet();
 
   public TreeGuard(GroupRegistry groups, Forwarder forwarder, Settings settings, int maxTxnOps) {
@@ -78,6 +84,8 @@ public final class TreeGuard {
     this.maxTxnOps = maxTxnOps;
   }
 
+  /// Wraps the methods that could bypass the ACLs of a tree, so that they refuse untrusted callers.
+  ///
   /// @param own the methods as this node serves them itself
   public RpcMethods protect(RpcMethods own, Function<String, ApiMethod<?>> declared) {
     return own.map(
@@ -97,7 +105,8 @@ public final class TreeGuard {
         && !OF_CLUSTER.contains(method.descriptor().getBareMethodName());
   }
 
-  /// Whether a call needs no check for as long as it lasts. Most calls end here.
+  /// Whether a call is exempt from the guard for as long as it lasts, because its caller is trusted
+  /// or its group cannot be a tree. Most calls are exempt.
   private boolean isExempt(ApiMethod<?> method, Rpc.Metadata metadata) {
     if (metadata.credentials().isTrusted()) {
       return true;
@@ -177,7 +186,9 @@ public final class TreeGuard {
     return names.map(groups::numberOf).flatMapToInt(OptionalInt::stream).boxed().toList();
   }
 
-  /// @param then gets null if a stranger may use the group
+  /// Finds out whether an untrusted caller may use a group.
+  ///
+  /// @param then receives the refusal, or null if the caller may use the group
   private void ask(
       int number, boolean isHere, Rpc.Metadata metadata, Consumer<@Nullable RpcError> then) {
     var served = groups.numbered(number);

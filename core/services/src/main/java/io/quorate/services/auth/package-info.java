@@ -1,4 +1,4 @@
-/// Checks who calls and what they may do, and serves etcd's `Auth`.
+/// Checks who is calling and what the caller may do, and serves etcd's `Auth` API.
 ///
 /// All calls of clients pass the [io.quorate.services.auth.Authorizer], whatever their transport.
 /// The declaration of each method, an [io.quorate.services.rpc.ApiMethod], has the right that it
@@ -8,7 +8,7 @@
 /// limits and its caller.
 ///
 /// **Promise.** After a change of users or roles is answered, no write that it forbids is accepted,
-/// and no read or watch that it forbids reveals a later write. Four rules keep it:
+/// and no read or watch that it forbids reveals a later write. Four rules keep this promise:
 ///
 /// 1. A change is answered only when all groups have raised their minimum versions.
 /// 2. A group applies no command whose version is below its minimum version.

@@ -26,7 +26,8 @@ public final class BackupService {
           ApiMethod.of(BackupsGrpc.getSaveMethod(), Scope.CLUSTER, Right.ROOT_READS).stream(
               Right.ToOpen.ROOT, (service, _, responses) -> service.open(responses)));
 
-  /// Maximum number of running backups. Each keeps the files of all groups from being deleted.
+  /// The maximum number of backups that run at a time. Each running backup keeps the files of all
+  /// groups from being deleted.
   private static final int MAX_STREAMS = 4;
 
   private final ServedGroup ofDefault;

@@ -17,37 +17,39 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Takes snapshots of all groups that show the same moment. It works like a transaction that reads
-/// all keys:
+/// Takes a snapshot of each group, such that all snapshots show the same moment. It works like a
+/// transaction that reads all keys:
 ///
 /// 1. Take a snapshot of each group that has none, or has changed.
 /// 2. When all snapshots exist, run a barrier in each group. Confirm that the group still has the
 ///    revision of its snapshot, and no prepared writes.
 ///
 /// If all groups confirm, the snapshots show the moment between the two steps. Otherwise the steps
-/// are repeated while all nodes pause new writes. The pause only helps to succeed: the result does
-/// not depend on it.
+/// are repeated while all nodes pause new writes. The pause only makes success more likely: the
+/// consistency of the result does not depend on it.
 ///
-/// For a group that this node lacks, another node takes the steps. If a replica is lost, another
-/// one begins with a new snapshot.
+/// If this node has no replica of a group, another node takes the steps for that group. If that
+/// replica is lost, another replica starts over with a new snapshot.
 final class ConsistentCut {
   private static final long SECOND = 1_000_000_000;
 
-  /// The maximum length of each pause. The pauses are shorter than the usual timeouts of clients.
+  /// The maximum length of each successive pause of the writes. The pauses are shorter than the
+  /// usual timeouts of clients.
   private static final List<Long> PAUSES = List.of(2 * SECOND, 4 * SECOND, 4 * SECOND);
 
-  /// Writes run for this time between two pauses.
+  /// The time for which writes are allowed to run between two pauses.
   private static final long REST_NANOS = SECOND;
 
-  /// After this time without a write, the writes from before the pause have probably ended.
+  /// If no write has been applied for this time, the writes that began before the pause have
+  /// probably ended.
   private static final long QUIET_NANOS = SECOND / 100;
 
   private static final long TIMEOUT_NANOS = 60 * SECOND;
 
-  /// The delay before another replica replaces a lost one.
+  /// The delay before another replica takes over the snapshot of a group whose replica was lost.
   private static final long REPLACE_NANOS = SECOND / 2;
 
-  /// How many replicas of one group may be lost.
+  /// How many times the replica that holds a group's snapshot may be lost during one cut.
   private static final int MAX_LOSSES = 16;
 
   private final Node<Outcome> node;
@@ -58,7 +60,7 @@ final class ConsistentCut {
   private final Consumer<String> failed;
   private final LocalCutPart directory;
 
-  /// By the number of the group.
+  /// The parts of the cut, each of which holds the snapshot of one group, by group number.
   private final TreeMap<Integer, CutPart> parts = new TreeMap<>();
 
   private final Map<Integer, Integer> losses = new TreeMap<>();
@@ -67,8 +69,10 @@ final class ConsistentCut {
   private Runnable resume = () -> {};
   private boolean isOver;
 
-  /// @param then takes the parts, with the part of `default` first, and has to close them
-  /// @param failed takes the reason if there is no cut
+  /// Creates a cut of all groups, which [#begin] starts.
+  ///
+  /// @param then receives the parts, with the part of `default` first, and has to close them
+  /// @param failed receives the reason if no consistent cut could be taken
   ConsistentCut(
       ServedGroup ofDefault,
       GroupRegistry groups,
@@ -90,7 +94,7 @@ final class ConsistentCut {
     run(Step.BARRIER, _ -> take());
   }
 
-  /// Runs a step in all parts.
+  /// Runs one step of the cut in the parts of all groups.
   ///
   /// @param next takes the reports, unless the cut has failed or has to replace a part
   private void run(Step step, Consumer<Collection<Report>> next) {
@@ -146,8 +150,8 @@ final class ConsistentCut {
       if (isOver) {
         return;
       } else if (addParts()) {
-        // A new part passes a barrier first, because its snapshot also needs the recent leases, and
-        // changes of leases have no revision.
+        // A group that is new to the cut runs a read barrier first, because its snapshot also needs
+        // the recent leases, and changes of leases have no revision.
         run(Step.BARRIER, _ -> take());
       } else {
         run(Step.TAKE, _ -> confirm());
@@ -155,9 +159,9 @@ final class ConsistentCut {
     });
   }
 
-  /// Adds and drops parts, so that exactly the groups in the directory have one.
+  /// Adds and drops parts of the cut, so that exactly the groups in the directory have a part.
   ///
-  /// @return whether a part is new
+  /// @return whether any part was added
   private boolean addParts() {
     var listed = ofDefault.store().groups();
     List.copyOf(parts.keySet()).stream().filter(each -> !listed.exists(each)).forEach(this::drop);
@@ -179,8 +183,8 @@ final class ConsistentCut {
     } else if (parts.size() == 1) {
       succeed();
     } else {
-      // `LOOK` comes first because it only reads state. It saves the barriers if a group is already
-      // known to have changed.
+      // The step `LOOK` comes first because it only reads state. It makes the barriers unnecessary
+      // if a group is already known to have changed.
       ifConfirmed(Step.LOOK, () -> ifConfirmed(Step.BARRIER, this::succeed));
     }
   }
@@ -266,7 +270,8 @@ final class ConsistentCut {
     }
   }
 
-  /// Lets writes continue, and closes the snapshots that were not passed on. No callback follows.
+  /// Abandons or ends the cut: lets writes continue, and closes the snapshots that were not passed
+  /// on. No callback is called afterwards.
   void close() {
     isOver = true;
     resume.run();

@@ -8,15 +8,18 @@ import java.util.function.Consumer;
 /// One group in a [ConsistentCut]: a replica, and the snapshot that it holds. It takes one step at
 /// a time.
 interface CutPart {
-  /// @param then may be called within this call
+  /// Runs one step of the cut on this group's replica.
+  ///
+  /// @param then receives the report, possibly before this method returns
   void run(Step step, Consumer<Report> then);
 
-  /// Sends the snapshot as `SaveBackupResponse`s, and completes or fails `to`. No step follows.
+  /// Sends the snapshot as `SaveBackupResponse`s, and completes or fails `to`. No further step may
+  /// be run afterwards.
   void send(StreamRpc.Responses to);
 
   /// Called when the receiver of the snapshot is ready for more data.
   void onReady();
 
-  /// Releases the snapshot. May be repeated.
+  /// Releases the group's snapshot. This method may be called repeatedly.
   void close();
 }

@@ -17,7 +17,7 @@ import io.quorate.store.storage.space.HeldStates;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A replica on this node as a part of a cut.
+/// The part of a [ConsistentCut] for a group whose replica is on this node.
 final class LocalCutPart implements CutPart {
   private final ServedGroup group;
   private @Nullable StoreSnapshot snapshot;
@@ -99,7 +99,7 @@ final class LocalCutPart implements CutPart {
                       .setLast(isLast);
               to.send(Bytes.of(response.build().toByteArray()));
               if (isLast) {
-                sender = null; // it closes the snapshot
+                sender = null; // the sender closes the snapshot itself
                 to.complete();
               }
             },

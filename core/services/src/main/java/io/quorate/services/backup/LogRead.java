@@ -20,7 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// The answer to one call of [LogService].
+/// Builds the answer to one call of [LogService], with which a continuous backup reads a group's
+/// log.
 final class LogRead {
   private static final int MAX_BYTES = 4 << 20;
 
@@ -66,7 +67,8 @@ final class LogRead {
     return refusal != null;
   }
 
-  /// Answers with what the replica has applied by now.
+  /// Answers the call with the entries that the replica has applied by now, once the caller's
+  /// account has room for them.
   void answer() {
     long needed = request.hasAfter() ? bytesLeft : 0;
 
@@ -119,6 +121,9 @@ final class LogRead {
     }
   }
 
+  /// Checks by a checksum that the caller's last entry is from the same log, and then reads the
+  /// entries after it.
+  ///
   /// @param known this replica's entry at the index of the caller's last entry; empty if the
   ///   journal no longer has that entry, or is rewriting it
   private void compare(List<Entry> known) {

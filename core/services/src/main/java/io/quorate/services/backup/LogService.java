@@ -36,14 +36,14 @@ public final class LogService {
   private static final long MILLISECOND = 1_000_000;
   private static final long MAX_WAIT_MILLIS = 30_000;
 
-  /// The calls that wait for the next entry of a replica.
+  /// The long polls that wait for the next log entry of one replica.
   private record Waiting(Group<Outcome> group, Set<LogRead> calls) {}
 
   private final ServedGroup ofDefault;
   private final GroupRegistry groups;
   private final OlderEntries older;
 
-  /// By the number of the group.
+  /// The long polls that wait for a log entry, by group number.
   private final Map<Integer, Waiting> waiting = new TreeMap<>();
 
   public LogService(ServedGroup ofDefault, GroupRegistry groups, OlderEntries older) {
@@ -116,8 +116,8 @@ public final class LogService {
     return known.calls;
   }
 
-  /// Answers the waiting calls in the next turn, because the replica may be applying an entry at
-  /// this moment.
+  /// Answers the waiting calls in the next turn of the loop, because the replica may be applying an
+  /// entry at this moment.
   private void onChange(Waiting at) {
     at.calls.forEach(call -> ofDefault.node().after(0, call::answer));
     at.calls.clear();

@@ -14,14 +14,16 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Searches the journals of all nodes for entries that this node's replica lacks. After a move,
-/// they may be only on a node that no longer has the group.
+/// Searches the journals of all nodes for entries that this node's replica lacks. After a replica
+/// has moved, those entries may be only on a node that no longer has the group.
 public final class OlderEntries {
   /// How long a backup waits for a node that may have its next entry. The time is enough for a
   /// restart of that node. It is not longer, because later writes to the group are not backed up
   /// until the next base snapshot.
   private static final long PATIENCE_NANOS = 30_000_000_000L;
 
+  /// The result of a search for log entries on all nodes.
+  ///
   /// @param entries empty if none of the nodes that answered has the first requested entry
   /// @param haveAllAnswered whether all nodes that were asked have answered
   record Found(List<Entry> entries, boolean haveAllAnswered) {}
@@ -31,7 +33,7 @@ public final class OlderEntries {
   private final Node<?> node;
   private final Forwarder forwarder;
 
-  /// The last wait for an entry of each group, by its number.
+  /// For each group number, the entry that a backup last waited for, and since when.
   private final Map<Integer, Wait> waits = new TreeMap<>();
 
   public OlderEntries(Node<?> node, Forwarder forwarder) {
@@ -39,7 +41,7 @@ public final class OlderEntries {
     this.forwarder = forwarder;
   }
 
-  /// Adds the method for other nodes.
+  /// Registers the method through which other nodes read entries from this node's journal.
   public void addTo(RpcMethods forNodes) {
     NodeApi.READ_ENTRIES.offer(forNodes, (request, _, then) -> readHere(request, then));
   }

@@ -14,14 +14,15 @@ import io.quorate.services.rpc.StreamRpc;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A replica on another node as a part of a cut. All steps use one stream to a [CutServer], so they
-/// reach the replica that holds the snapshot.
+/// The part of a [ConsistentCut] for a group whose replica is on another node. All steps use one
+/// stream to a [CutServer], so they reach the replica that holds the snapshot.
 final class RemoteCutPart implements CutPart {
   private final int number;
   private final String name;
   private final StreamRpc.Requests requests;
 
-  /// The request that waits until the other node allows it.
+  /// The request that is held back until the other node is ready for the next request of the
+  /// stream.
   private @Nullable Bytes unsent;
 
   private boolean mayRequest;

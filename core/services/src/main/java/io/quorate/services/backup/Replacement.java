@@ -10,8 +10,8 @@ import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 
 /// Prepares a group for its replacement by a restore. The group suspends its transactions, and
-/// waits until the other groups have followed its decisions. Otherwise those groups would find
-/// their coordinator deleted, and abort transactions that it has committed.
+/// waits until the other groups have carried out its decisions to commit or abort. Otherwise those
+/// groups would find their coordinator deleted, and abort transactions that it has committed.
 ///
 /// A group that does not answer is replaced all the same, because a restore is the last resort for
 /// a lost group.
@@ -31,7 +31,10 @@ final class Replacement {
   private boolean hasDecisionsLeft;
   private boolean isOver;
 
-  /// @param reply fails if other groups have not yet followed all decisions of the group
+  /// Creates the preparation for replacing the group `replaced` with the group `successor`.
+  ///
+  /// @param reply is failed if other groups have not yet carried out all decisions of the replaced
+  ///   group
   Replacement(
       Scheduler node,
       Participants participants,

@@ -63,7 +63,7 @@ public final class RestoreService {
   private final Participants participants;
   private final TenantRestores tenants;
 
-  /// @param served the group `default`
+  /// Creates the service on top of `served`, which is the group `default`.
   public RestoreService(
       ServedGroup served, GroupRegistry groups, Participants participants, TenantRestores tenants) {
     this.tenants = tenants;
@@ -125,8 +125,9 @@ public final class RestoreService {
     propose(caller, step, reply, answer);
   }
 
-  /// By default, a group has the protocol, the local reads, the number of replicas and the zones of
-  /// the one that it replaces.
+  /// Completes the settings of a group that is to be restored. By default, it inherits the
+  /// protocol, the option for local reads, the number of replicas and the zones of the group that
+  /// it replaces.
   private CreateGroupRequest inheriting(BeginRestoreRequest restore) {
     var request = restore.getGroup();
     var directory = served.store().groups();
@@ -198,8 +199,8 @@ public final class RestoreService {
                         reply::fail)));
   }
 
-  /// Continues when the group that a restore replaces has settled its transactions. A recovery need
-  /// not wait, because it has settled the transactions of its old group itself.
+  /// Runs `then` when the group that a restore replaces has settled its transactions. A recovery
+  /// need not wait, because it has settled the transactions of its old group itself.
   private void whenReplaceable(int restored, Rpc.Reply reply, Runnable then) {
     var directory = served.store().groups();
     var begun = directory.restores().pending().get(restored);
@@ -238,8 +239,8 @@ public final class RestoreService {
     propose(caller, step, reply, _ -> groups.whenCurrent(() -> answer(reply)));
   }
 
-  /// Finds the replica of a restore that this node may not have heard of yet. If the restore is
-  /// finished, the call is a repetition, and succeeds.
+  /// Finds the local replica of a group that is being restored, even if this node has not heard of
+  /// the restore yet. If the restore is already finished, the call is a retry, and succeeds.
   private void findReplica(
       Caller caller, int number, Rpc.Reply reply, Consumer<LoadingReplica> then) {
     if (tenants.mayUse(caller, number)

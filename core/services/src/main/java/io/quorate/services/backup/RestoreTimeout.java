@@ -35,7 +35,7 @@ public final class RestoreTimeout {
     this.replica = replica;
   }
 
-  /// Repeats until the restore has ended.
+  /// Schedules the periodic check for a stalled restore, which repeats until the restore has ended.
   public void addTo(GroupTasks tasks) {
     tasks.every(INTERVAL_NANOS, this::isPending, this::check);
   }
@@ -51,7 +51,8 @@ public final class RestoreTimeout {
     long before = parts;
     parts = replica.store().subject(GroupLoader.class).progress().parts();
     idleNanos = parts == before ? idleNanos + INTERVAL_NANOS : 0;
-    // A new leader gets one interval to apply the parts that it has missed.
+    // A new leader waits one interval before it may cancel the restore, so that it can apply the
+    // parts that it has missed.
     boolean mayCancel = wasInCharge && isInCharge();
     wasInCharge = isInCharge();
     if (mayCancel && idleNanos >= PATIENCE_NANOS) {

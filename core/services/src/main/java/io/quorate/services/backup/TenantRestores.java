@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a restore by the administrator of a tenant within that tenant. Its snapshot is untrusted
+/// Keeps a restore by the administrator of a tenant within that tenant. The snapshot is untrusted
 /// input, and must not store what the tenant's ordinary calls could not.
 public final class TenantRestores {
   /// The right to begin a restore. A tenant may only ask to replace its own group. A request with
@@ -38,7 +38,8 @@ public final class TenantRestores {
         var plain = BeginRestoreRequest.newBuilder().setReplace(true);
         plain.getGroupBuilder().setName(name).getSettingsBuilder();
         var asked = call.request().toBuilder();
-        asked.getGroupBuilder().getSettingsBuilder(); // empty settings equal missing ones
+        // makes empty settings compare equal to missing ones
+        asked.getGroupBuilder().getSettingsBuilder();
         return asked.build().equals(plain.build()) ? Demand.toMaintain(name) : Demand.ROOT;
       };
 
@@ -54,9 +55,12 @@ public final class TenantRestores {
   private final GroupLimits ofNode;
   private final AccountTree accounts;
 
-  /// The names of the tenants that have begun a restore at this node within the pause.
+  /// The names of the tenants that have begun a restore at this node within the last
+  /// [#PAUSE_SECONDS] seconds.
   private final Set<String> recent = new TreeSet<>();
 
+  /// Creates the checks for restores by tenants.
+  ///
   /// @param served the group `default`
   /// @param ofNode the limits of groups that have none of their own
   public TenantRestores(ServedGroup served, GroupLimits ofNode, AccountTree accounts) {
@@ -107,8 +111,9 @@ public final class TenantRestores {
     return true;
   }
 
-  /// Proposes a part if it fits. It is checked against the state to which it will be applied, so
-  /// parts that are sent together, or to several nodes, cannot exceed a limit.
+  /// Proposes a part of a tenant's snapshot if it stays within the tenant's limits. The part is
+  /// checked against the state to which it will be applied, so parts that are sent together, or to
+  /// several nodes, cannot exceed a limit.
   void admitPart(
       int home, LoadingReplica replica, Bytes encoded, Rpc.Reply reply, Runnable propose) {
     LoadPart part;
@@ -119,7 +124,7 @@ public final class TenantRestores {
       return;
     }
     if (part.leases().size() + part.changes().size() > PartWriter.Size.DEFAULT.items()) {
-      reply.fail(Failure.MALFORMED_REQUEST); // applying it would hold up other groups
+      reply.fail(Failure.MALFORMED_REQUEST); // applying so large a part would hold up other groups
       return;
     }
     Runnable check = () -> check(home, replica, part, reply, propose);
@@ -175,7 +180,8 @@ public final class TenantRestores {
       return needsRoot(
           Failure.NO_SPACE, "has more leases than fit into the group's share of memory");
     } else if (part.changes().stream().anyMatch(each -> each.key().equals(GroupKind.TREE_MARK))) {
-      // The nodes rely on the consistency of a tree's keys, and stop if it is broken.
+      // A tenant may not restore a tree, because the nodes rely on the consistency of a tree's
+      // keys, and stop if it is broken.
       return needsRoot(Failure.PERMISSION_DENIED, "is a tree of znodes");
     }
     return store.admitsKey(longestKey) ? null : RpcError.of(Failure.TOO_MANY_LONG_KEYS);

@@ -28,30 +28,32 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It walks over the changes between the previous compaction and this one. Each change leads to the
 /// version that it superseded, so the cost depends on the number of changes, not on the number of
-/// keys. Of a value in a file, it reads at most the [ChangeHead]. Each step stores its progress in
-/// the engine, so that the walk continues after a crash.
+/// keys. If a value is in a value file, the purger reads at most its [ChangeHead]. Each step stores
+/// its progress in the engine, so that the walk continues after a crash.
 ///
 /// The walk stops before a pending delete, and lets [DeleteWriter] complete that delete first.
 final class CompactionPurger extends BackgroundJob {
-  /// Changes per step.
+  /// The maximum number of changes that one step of the purge examines.
   private static final int STEP = 1000;
 
-  /// A step also ends after this many bytes of keys, because a key may be as long as a request.
+  /// A step of the purge also ends after this many bytes of keys, because a key may be as long as a
+  /// request.
   private static final long STEP_BYTES = 1 << 20;
 
-  /// A step also ends when its changes and the versions that they superseded reach this size. The
-  /// limit is needed because a value that is not in a value file has to be read whole, and flushes
-  /// wait for the same thread meanwhile. Changes with values in files do not count, because the
-  /// purge would otherwise fall behind the writes of such values.
+  /// A step of the purge also ends when its changes and the versions that they superseded reach
+  /// this size. The limit is needed because a value that is not in a value file has to be read
+  /// whole, and flushes wait for the same thread meanwhile. Changes with values in files do not
+  /// count, because the purge would otherwise fall behind the writes of such values.
   private static final long STEP_VALUE_BYTES = 4 << 20;
 
-  /// The result of a step.
+  /// The result of one step of the purge.
   ///
-  /// @param versions how many it deleted
-  /// @param keptBytes the counted size of the deletions that it has kept
+  /// @param versions how many versions the step has deleted
+  /// @param keptBytes the counted size of the deletions that the step has kept
   private record Step(PurgeProgress now, Batch batch, int versions, long keptBytes) {}
 
-  /// The walk for a compaction has reached the pending delete with this revision.
+  /// Records that the purge for `compaction` has reached the pending delete with the revision
+  /// `delete`.
   private record Obstacle(long compaction, long delete) {}
 
   private record Waiter(long compaction, Runnable action) {}
@@ -97,8 +99,9 @@ final class CompactionPurger extends BackgroundJob {
   @Override
   protected void begin() {
     long target = compacted.getAsLong();
-    // The engine must record the compaction first. Otherwise a crash could leave a state that
-    // lacks versions without being compacted. The walk also needs all changes up to the target.
+    // The engine must record the compaction before any version is purged. Otherwise a crash could
+    // leave a state that lacks versions without being compacted. The walk also needs all changes up
+    // to the target.
     flusher.whenFlushed(() -> advance(target));
   }
 
@@ -132,6 +135,8 @@ final class CompactionPurger extends BackgroundJob {
     }
   }
 
+  /// Runs the next step of the purge on the storage worker, as soon as the pacer allows it.
+  ///
   /// @param target the compaction to start with, if none is in progress
   private void step(long target) {
     boolean isInProgress = progress.target() > progress.done();
@@ -170,13 +175,13 @@ final class CompactionPurger extends BackgroundJob {
     due.forEach(waiter -> whenPurged(waiter.compaction, waiter.action));
   }
 
-  /// How many versions were deleted.
+  /// The number of compacted versions that have been deleted from the engine.
   long purgedVersions() {
     return purgedVersions + deletes.discardedVersions();
   }
 
   /// The counted size of the deletions at the compacted revision, which stay until the next
-  /// compaction. It is 0 until they are known, and after a restart.
+  /// compaction. The result is 0 until the purge has found them all, and after a restart.
   long keptDeletionBytes() {
     return isDone() ? keptBytes : 0;
   }
@@ -213,7 +218,7 @@ final class CompactionPurger extends BackgroundJob {
           && valueBytes < STEP_VALUE_BYTES) {
         looked++;
         if (changes.isKnownCreation() && Layout.mod(changes.key()) < from.target()) {
-          changes.next(); // see findDiscarded
+          changes.next(); // a creation leaves nothing to discard: see findDiscarded
           continue;
         }
         var change = ChangeHead.at(changes, index);
@@ -250,9 +255,10 @@ final class CompactionPurger extends BackgroundJob {
     return new PurgeProgress(before.done(), target, Math.max(before.done(), 0), 0);
   }
 
-  /// Finds what a change superseded, and the change itself if it is an old deletion.
+  /// Finds the versions to discard because of a change: the version that it superseded, and the
+  /// change itself if it is a deletion older than the compaction.
   ///
-  /// @param discarded takes these versions, by their entries in `IDX`
+  /// @param discarded receives these versions, keyed by their entries in `IDX`
   /// @return the size of the superseded version; 0 if there is none
   private static int findDiscarded(
       ChangeHead change, EngineView.Cursor index, long target, Map<Bytes, Version> discarded) {

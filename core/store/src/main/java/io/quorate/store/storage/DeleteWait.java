@@ -4,5 +4,5 @@ package io.quorate.store.storage;
 /// hidden.
 ///
 /// @param revision the revision of the delete
-/// @param missingBytes the further free space with which it would continue
+/// @param missingBytes how much more free space the delete needs to continue
 public record DeleteWait(long revision, long missingBytes) {}

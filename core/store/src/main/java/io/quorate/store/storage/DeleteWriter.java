@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 /// The changes take about as much space as their keys. So a delete waits while the disk has no room
 /// for them. Once a compaction has discarded the delete, its slices only remove the old versions.
 public final class DeleteWriter extends BackgroundJob {
-  /// The space that the slices take or free.
+  /// The objects that track the disk space which the slices of a delete take or free.
   ///
   /// @param compacted gives the compacted revision
   public record Space(
@@ -48,12 +48,14 @@ public final class DeleteWriter extends BackgroundJob {
 
   private Runnable onDeleteWritten = () -> {};
 
-  /// The deletes up to this revision write no history.
+  /// The pending deletes up to this revision write no history, because a compaction has discarded
+  /// them.
   private long discardedUpTo;
 
   private long discardedVersions;
 
-  /// Whether the first delete waits for disk space, or for the purge of the changes before it.
+  /// Whether the first pending delete waits for disk space, or for the purge of the changes before
+  /// it.
   private boolean isWaiting;
 
   private boolean isHoldingCommand;
@@ -86,7 +88,8 @@ public final class DeleteWriter extends BackgroundJob {
     return layers.memtables().pending().all();
   }
 
-  /// Takes the pending deletes of the command that is being applied.
+  /// Registers the pending deletes of the command that is being applied, and starts to write their
+  /// changes.
   public void add(List<PendingDelete> deletes) {
     if (!deletes.isEmpty()) {
       layers.memtables().addPending(deletes);
@@ -98,7 +101,8 @@ public final class DeleteWriter extends BackgroundJob {
     return !pending().isEmpty();
   }
 
-  /// A lease has been granted. It may have the id of one whose keys are being deleted.
+  /// Handles the grant of a lease, which may reuse the id of an ended lease whose keys are still
+  /// being deleted.
   public void onGrant(long lease) {
     if (isEnding(lease)) {
       require(mayReuseLeases(), "the keys of lease %s are being deleted", lease);
@@ -117,7 +121,7 @@ public final class DeleteWriter extends BackgroundJob {
   /// Whether a command may be applied now. If not, `ready` runs after the next slice, so that the
   /// caller sees the progress.
   ///
-  /// @param grantedLease gives the lease that the command grants; 0 if it is no grant
+  /// @param grantedLease gives the lease that the command grants; 0 if the command is not a grant
   public boolean admits(LongSupplier grantedLease, Runnable ready) {
     // Below the feature level for background deletes, no write may follow a pending delete, because
     // stored data must be valid at their feature level. If a grant reused the id of a lease whose
@@ -136,7 +140,7 @@ public final class DeleteWriter extends BackgroundJob {
     return !isHoldingCommand;
   }
 
-  /// Whether the next command waits for slices.
+  /// Whether the next command is held back until more slices of the pending deletes are written.
   public boolean isHoldingCommand() {
     return isHoldingCommand;
   }
@@ -163,7 +167,7 @@ public final class DeleteWriter extends BackgroundJob {
     return discardedVersions;
   }
 
-  /// Checks again whether the first delete can continue, if it is waiting.
+  /// Checks again whether the first pending delete can continue, if it is waiting.
   public void resume() {
     if (isWaiting) {
       isWaiting = false;
@@ -171,7 +175,7 @@ public final class DeleteWriter extends BackgroundJob {
     }
   }
 
-  /// The delete that waits for room, if there is one.
+  /// Returns the pending delete that waits for disk space, if there is one.
   public Optional<DeleteWait> waitForRoom() {
     return isWaiting && !isFirstCompacted()
         ? Optional.of(new DeleteWait(firstRevision(), Math.max(1, space.disk.missingRoomBytes())))
@@ -206,8 +210,8 @@ public final class DeleteWriter extends BackgroundJob {
     }
   }
 
-  /// Whether a compaction has discarded the first delete. A compaction at the delete's own revision
-  /// keeps its changes (etcd-93).
+  /// Whether a compaction has discarded the first pending delete. A compaction at the delete's own
+  /// revision keeps its changes (etcd-93).
   private boolean isFirstCompacted() {
     return firstRevision() < space.compacted.getAsLong();
   }

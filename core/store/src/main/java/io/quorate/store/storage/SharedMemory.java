@@ -14,7 +14,8 @@ public record SharedMemory(
     CacheShares largeCaches,
     SpanBudget spans,
     @Nullable SharedBudget memtables) {
-  /// As much memory for memtables and for large caches as one store with these limits may take.
+  /// Creates shared memory that allows as much for memtables and for large caches as one store with
+  /// these limits may take.
   ///
   /// @param cacheBytes the limit of all small caches together
   public static SharedMemory of(StoreLimits limits, long cacheBytes) {
@@ -25,7 +26,8 @@ public record SharedMemory(
         new SharedBudget(limits.memtableBytes()));
   }
 
-  /// The shared memory for the group `default`: the same, but without the budget for memtables.
+  /// Returns this shared memory as the group `default` uses it: without the shared budget for
+  /// memtables.
   public SharedMemory ofDefault() {
     return new SharedMemory(caches, largeCaches, spans, null);
   }

@@ -36,9 +36,10 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The storage of one state: its layers from memtable to engine, and the jobs that maintain them.
+/// The storage of one state of a store: its layers from memtable to engine, and the background jobs
+/// that maintain them.
 public final class Storage {
-  /// A store is copied as engine files only if it is at least as large as this many appends to a
+  /// The minimum size at which a store is copied as engine files, in multiples of one append to a
   /// value file. Copying the files needs a flush, which is not worthwhile for a smaller store.
   private static final int MIN_EXPORTED_APPENDS = 16;
 
@@ -64,7 +65,9 @@ public final class Storage {
   private long featureLevel;
   private Durable durable;
 
-  /// @param spans makes the spans of the engine from its newest revision
+  /// Opens the storage on top of an engine.
+  ///
+  /// @param spans creates the spans of the engine, given its newest revision
   /// @param onDeleted takes the number of keys that were deleted in the background, if their
   ///   command did not count them
   public Storage(
@@ -104,7 +107,8 @@ public final class Storage {
         () -> {
           cacheLoader.tick();
           spanLoader.tick();
-          tidier.startIfNeeded(); // it may have waited for room, or for another group's migration
+          // tidying may have been waiting for disk space, or for another group's migration
+          tidier.startIfNeeded();
         };
     this.disk = new StoreDisk(layers, worker, limits, space, deletes, purger, onTick);
   }
@@ -149,7 +153,7 @@ public final class Storage {
     jobs.forEach(BackgroundJob::startIfNeeded);
   }
 
-  /// Adds an action that completes each memtable before its flush.
+  /// Registers an action that may add to each memtable just before it is flushed.
   public void beforeFlush(Consumer<Memtable> action) {
     beforeFlush = beforeFlush.andThen(action);
   }
@@ -192,7 +196,8 @@ public final class Storage {
     layers.memtables().active().putFeatureLevel(level);
   }
 
-  /// Is called after reads and flushes, because both may find spans that need a scan.
+  /// Starts to scan and load spans if any need it. This is called after reads and flushes, because
+  /// both may find spans that need a scan.
   public void scanSpansIfNeeded() {
     spanScanner.startIfNeeded();
     spanLoader.startIfNeeded();
@@ -208,7 +213,7 @@ public final class Storage {
     return durable;
   }
 
-  /// Makes everything durable that is applied.
+  /// Makes all applied commands durable, and then runs `done`.
   public void makeDurable(Runnable done) {
     layers
         .flusher()
@@ -230,13 +235,14 @@ public final class Storage {
     done.run();
   }
 
-  /// Takes a snapshot that contains no partly applied log entry, and opens it on a reader.
+  /// Takes a snapshot that contains no partly applied log entry, and passes it to `open` on a
+  /// reader thread.
   public <T> void snapshot(Function<Engine.Snapshot, T> open, Consumer<T> then) {
     layers
         .flusher()
         .whenFlushedBetweenEntries(() -> {
-          // The snapshot is taken here, because the engine may hold a partly applied log entry by
-          // the time the reader runs.
+          // The snapshot is taken on the loop, because the engine may hold a partly applied log
+          // entry by the time the reader runs.
           var snapshot = engine.engine().snapshot();
           engine.run(ports.readers().background(), _ -> open.apply(snapshot), then);
         });
@@ -270,7 +276,7 @@ public final class Storage {
         && bytes <= disk.roomBytes();
   }
 
-  /// Stops the jobs, and releases the engine. Pending reads are still answered from it.
+  /// Stops the jobs, and releases the engine. Pending reads are still answered from the engine.
   ///
   /// @param delete whether to delete the data as well
   public void retire(boolean delete) {

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// The disk space of a store: how much it takes, what waits for it, and how it is returned.
+/// The disk space of a store: how much the store takes, which work waits for space, and how space
+/// is reclaimed.
 public final class StoreDisk {
   private final Layers layers;
   private final Worker storage;
@@ -56,7 +57,8 @@ public final class StoreDisk {
     this.held = new HeldStates(ofDeletes.account(), space, ofDeletes.disk());
   }
 
-  /// Sets the size of the records that count for [#bytesInUse], in addition to the keys.
+  /// Sets the supplier of the size of the records that count towards [#bytesInUse] in addition to
+  /// the keys.
   public void countRecords(LongSupplier bytes) {
     recordBytes = bytes;
   }
@@ -70,7 +72,8 @@ public final class StoreDisk {
     return ofDeletes.disk().hasRoom();
   }
 
-  /// Whether the removal of compacted versions pauses, because its last round has freed nothing.
+  /// Whether the removal of compacted versions is paused, because its latest attempt freed no disk
+  /// space.
   public boolean isPurgeWaiting() {
     return !isDeleted && ofDeletes.pacer().isStarved();
   }
@@ -91,17 +94,18 @@ public final class StoreDisk {
     return limits.valueFiles().fileBytes() / 8;
   }
 
-  /// The sizes in detail. The store must not be deleted.
+  /// Returns the store's sizes in detail. Must not be called after the store has been deleted.
   public StoreSpace space() {
     return space;
   }
 
-  /// The old states that are kept for clients.
+  /// Returns the old states of the store that are kept open for clients.
   public HeldStates held() {
     return held;
   }
 
-  /// What [StoreSpace#countedBytes] should be. Reads everything: for simulations and tests.
+  /// Computes from scratch what [StoreSpace#countedBytes] should be. This reads all changes, so it
+  /// is meant for simulations and tests.
   public long recountedBytes() {
     long bytes = layers.flusher().unflushedBytes();
     try (var changes = layers.engine().engine().cursor(Engine.Family.REV, Bytes.EMPTY, null)) {
@@ -122,7 +126,8 @@ public final class StoreDisk {
     return isDeleted ? Optional.empty() : deletes.waitForRoom();
   }
 
-  /// Continues the work that is postponed, or waits for disk space. Call it about once a second.
+  /// Continues the work that was postponed or that waits for disk space. Call this method about
+  /// once a second.
   public void retryWaitingWork() {
     ofDeletes.pacer().tick();
     deletes.resume();
@@ -153,7 +158,8 @@ public final class StoreDisk {
 
   /// Reclaims disk space of deleted data, and converts data of earlier formats, in the background.
   ///
-  /// @param maxBytes the conversion ends early if the storage reaches this size; 0 converts nothing
+  /// @param maxBytes the conversion ends early if the storage reaches this size; 0 skips the
+  ///   conversion
   /// @param done is called on the loop at the end, with the error if there was one
   public void defragment(long maxBytes, Consumer<Optional<String>> done) {
     defragmenting.add(done);
@@ -189,7 +195,8 @@ public final class StoreDisk {
       isDeleted = true;
       var ended = List.copyOf(defragmenting);
       defragmenting.clear();
-      ended.forEach(done -> done.accept(Optional.empty())); // all of this space will be free
+      // deleting the store frees all the space that these callers wait for
+      ended.forEach(done -> done.accept(Optional.empty()));
     }
   }
 }

@@ -46,7 +46,7 @@ public record StoreLimits(
     }
   }
 
-  /// Limits with the default sizes of value files.
+  /// Creates limits that use the default sizes of value files.
   public StoreLimits(
       long memtableBytes,
       long versionCacheBytes,
@@ -77,7 +77,8 @@ public record StoreLimits(
     return responseBytes / 4;
   }
 
-  /// The work of a short read, in steps of a cursor. By default, it takes less than a millisecond.
+  /// The maximum work of a short read, counted in steps of a cursor. With the default limits, that
+  /// much work takes less than a millisecond.
   public long shortReadSteps() {
     return 64L + loopKeys;
   }
@@ -91,7 +92,8 @@ public record StoreLimits(
     return new CacheShares.Size(versionCacheBytes, valueCacheBytes);
   }
 
-  /// The limits for one of many groups, derived from these. Its caches may grow: see [CacheShares].
+  /// Returns the limits for one of many groups, derived from these limits. The group's caches may
+  /// grow beyond them: see [CacheShares].
   public StoreLimits ofOneGroup() {
     return new StoreLimits(
         memtableBytes / 4,
@@ -104,7 +106,7 @@ public record StoreLimits(
         valueFiles);
   }
 
-  /// These limits with other sizes of the caches.
+  /// Returns a copy of these limits with different cache sizes.
   public StoreLimits withCaches(long versionBytes, long valueBytes) {
     return new StoreLimits(
         memtableBytes,

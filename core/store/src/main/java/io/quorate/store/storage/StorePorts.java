@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a store depends on.
 ///
-/// @param storage writes to engines
-/// @param readers read from engines
+/// @param storage the worker that writes to engines
+/// @param readers the workers that read from engines
 /// @param shared the memory that the store shares with others, if any
 /// @param pointers the store's part of the node's cache of pointers
 public record StorePorts(

@@ -9,7 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What the identities of a connection allow.
+/// Decides what the authenticated identities of a ZooKeeper connection are allowed to do under an
+/// ACL.
 public record Access(List<Identity> identities) {
   /// The size limit of an ACL. It is small, because each write of a znode or of its children stores
   /// the ACL again.
@@ -30,7 +31,8 @@ public record Access(List<Identity> identities) {
           "(?is)|\\s*(CN|C|L|S|ST|O|OU|T|IP|STREET|DC|DNQ|DNQUALIFIER|SURNAME|GIVENNAME|INITIALS"
               + "|GENERATION|EMAIL|EMAILADDRESS|UID|SERIALNUMBER|(OID\\.)?[0-9][0-9.]*)\\s*=.*");
 
-  /// @param permissions one of them is enough
+  /// Whether an ACL grants this connection at least one of the permissions in the bit mask
+  /// `permissions`.
   public boolean allows(Acl acl, int permissions) {
     for (var entry : acl.entries()) {
       if ((entry.permissions() & permissions) != 0 && isMeant(entry.identity())) {
@@ -60,7 +62,8 @@ public record Access(List<Identity> identities) {
     return false;
   }
 
-  /// Checks an ACL that a client sets. Drops repeated entries, and replaces the scheme `auth`.
+  /// Checks an ACL that a client sets, and returns the ACL to store. Repeated entries are dropped,
+  /// and the scheme `auth` is replaced with the identities that the connection has proved.
   ///
   /// @param knowsSasl whether the schemes `sasl` and `x509` are valid
   Acl complete(Acl asked, boolean knowsSasl) throws TreeException {
@@ -102,7 +105,7 @@ public record Access(List<Identity> identities) {
   /// Whether this is a valid identity with the scheme `world`, `digest` or `ip`.
   public static boolean isValid(Identity named) {
     if (named.scheme().equals(Identity.DIGEST)) {
-      // As in ZooKeeper, colons at the end do not count.
+      // As in ZooKeeper, colons at the end of a digest id do not count.
       return named.id().toUtf8().split(":", 0).length == 2;
     }
     return named.scheme().equals(Identity.IP)
@@ -110,7 +113,8 @@ public record Access(List<Identity> identities) {
         : named.equals(Identity.ANYONE);
   }
 
-  /// An ACL as this connection may read it. Only an administrator sees the hashes of digests.
+  /// Returns an ACL in the form in which this connection may read it. Only a connection with the
+  /// `ADMIN` permission sees the hashes of digests.
   Acl visible(Acl acl) {
     return allows(acl, Acl.ADMIN)
         ? acl

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The znodes that each ZooKeeper has, and that no client can delete.
+/// The znodes that every ZooKeeper server has, and that no client can delete.
 public final class BuiltIn {
   public static final Bytes CONFIG = Bytes.utf8("/zookeeper/config");
 
   private static final Acl READ_ONLY = new Acl(List.of(new Acl.Entry(Acl.READ, Identity.ANYONE)));
 
-  /// By path. Their data are empty.
+  /// The built-in znodes by path. Their data are empty.
   public static final SortedMap<Bytes, Znode> ZNODES = create();
 
   private BuiltIn() {}

@@ -10,9 +10,9 @@ import java.util.SortedMap;
 ///
 /// @param names the names in the encoding of a reply, sorted as bytes
 public record ChildList(Bytes parent, long pzxid, Bytes names) {
-  /// The list after some children were created or deleted.
+  /// Returns a copy of this list after some children were created or deleted.
   ///
-  /// @param changed for each of them, whether it exists now
+  /// @param changed for each of those children, whether it exists now
   public ChildList with(SortedMap<Bytes, Boolean> changed, long newPzxid) {
     var out = new WireWriter(names.length() + 64);
     var unmerged = new ArrayDeque<>(changed.entrySet());

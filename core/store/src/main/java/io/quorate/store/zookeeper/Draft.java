@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of one revision. Reads see them, but the store gets them only at [#commit]. It
-/// writes the last value of each key.
+/// The uncommitted changes of one revision of a tree. Reads through the draft see them, but the
+/// store gets them only at [#commit], which writes the last value of each key.
 final class Draft extends TreeView {
   private record Put(Bytes value, long lease) {}
 
@@ -105,7 +105,7 @@ final class Draft extends TreeView {
     try {
       delete(path, get(path), get(ZnodePaths.parent(path)));
     } catch (TreeException e) {
-      // No client waits for this delete.
+      // The error is ignored, because no client waits for this delete.
     }
   }
 
@@ -133,7 +133,7 @@ final class Draft extends TreeView {
     changes.add(change);
   }
 
-  /// Writes the changes, and then reports them in order.
+  /// Writes the draft's changes to the store, and then reports them to the observer in order.
   void commit(Consumer<TreeChange> observer) {
     writes.atOnce(write ->
         changed.forEach((key, put) -> {

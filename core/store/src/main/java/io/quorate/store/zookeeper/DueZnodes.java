@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the containers and the znodes with a TTL that a sweep deletes, one page at a time.
+/// Finds the container znodes and the znodes with a TTL that are due to be deleted, one page at a
+/// time.
 ///
 /// @param from the first path to look at
 /// @param arrivals for some revisions, a lower bound for the time at which this node applied that
@@ -19,7 +20,9 @@ public record DueZnodes(Bytes from, long nowMillis, NavigableMap<Long, Long> arr
   private static final int PAGE_ZNODES = 500;
   private static final int PAGE_BYTES = 256 << 10;
 
-  /// @param next the first path of the next page; null after the last one
+  /// One page of znodes that are due, as the command that deletes them.
+  ///
+  /// @param next the first path of the next page; null after the last page
   public record Page(TreeCommand.Sweep sweep, @Nullable Bytes next) {}
 
   @Override

@@ -5,7 +5,7 @@ import io.quorate.base.WireWriter;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The addresses that an entry with the scheme `ip` means.
+/// The range of addresses that an ACL entry with the scheme `ip` matches.
 ///
 /// @param address 4 or 16 bytes
 /// @param bits how many leading bits must be equal

@@ -17,8 +17,8 @@ public record RestrictionScan() implements Query<Boolean> {
   private static final Bytes STATS = TreeKeys.stat(ZnodePaths.ROOT);
   private static final Bytes CONFIG = TreeKeys.stat(BuiltIn.CONFIG);
 
-  /// Whether an ACL is restrictive. The znode `config` does not count, because it is read-only in
-  /// every tree, but holds no data of clients.
+  /// Whether an ACL is restrictive. The znode `/zookeeper/config` does not count: it is read-only
+  /// in every tree, but holds no data of clients.
   static boolean restricts(Bytes statKey, Acl acl) {
     return !acl.equals(Acl.OPEN)
         && !statKey.equals(CONFIG)

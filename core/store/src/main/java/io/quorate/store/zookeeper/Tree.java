@@ -142,7 +142,7 @@ public final class Tree implements Subject.Digested {
     }
   }
 
-  /// Opens a session. The first one makes the store a tree.
+  /// Opens a ZooKeeper session. The first session that is opened turns the store into a tree.
   private Outcome open(TreeCommand.Open open) {
     var session = new TreeSession(open.timeoutMillis(), open.passwordHash(), 1, 0, 0);
     var failure =
@@ -187,7 +187,7 @@ public final class Tree implements Subject.Digested {
   }
 
   /// Whether a command comes from the newest connection of a session. The client has given up the
-  /// requests of earlier ones, so they must have no effect any more.
+  /// requests on its earlier connections, so those requests must no longer have any effect.
   private boolean isCurrent(TreeCommand.OfConnection command) {
     var session = session(command.session());
     return session != null && session.connection() == command.connection();
@@ -195,14 +195,15 @@ public final class Tree implements Subject.Digested {
 
   /// Applies the writes of a connection. The response has the frames of the replies.
   ///
-  /// @param hasSpace false under the alarm `NOSPACE`
+  /// @param hasSpace false while the alarm `NOSPACE` is raised
   private Outcome write(TreeCommand.Writes command, boolean hasSpace) {
     var rules =
         new ZnodeWrites.Rules(hasSpace && command.hasSpace(), context.hasLevel(FeatureLevel.SASL));
     return done(new ZnodeWrites(writes, command, rules, observer).applyAll());
   }
 
-  /// Deletes the znodes whose stat keys have not changed since the leader has read them.
+  /// Deletes the expired containers and TTL znodes that the leader has listed, but only those whose
+  /// stat keys have not changed since the leader read them.
   private Outcome sweep(TreeCommand.Sweep sweep) {
     for (var due : sweep.znodes()) {
       var version = writes.keys().live(TreeKeys.stat(due.path()), Keys.NEWEST);
@@ -215,8 +216,8 @@ public final class Tree implements Subject.Digested {
     return done(Bytes.EMPTY);
   }
 
-  /// Deletes the keys of the leases of sessions. The end of a session is one revision, which also
-  /// changes the parents of its ephemerals.
+  /// Ends the ZooKeeper sessions of these leases, and deletes their keys. The end of a session is
+  /// one revision, which also updates the parents of its ephemeral znodes.
   public static Outcome endSessions(
       KvWrites writes, List<Long> leases, Consumer<TreeChange> observer) {
     for (long id : leases) {

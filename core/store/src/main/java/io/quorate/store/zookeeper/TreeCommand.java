@@ -13,8 +13,8 @@ import java.util.List;
 
 /// The commands of a tree, which need [io.quorate.base.FeatureLevel#TREES]. [Tree] applies them.
 ///
-/// They declare no leases for the check of permissions, because their senders may write the whole
-/// group.
+/// These commands declare no leases for the permission check, because their senders may write the
+/// whole group.
 public sealed interface TreeCommand extends Action.Writing {
   Command command();
 
@@ -23,7 +23,7 @@ public sealed interface TreeCommand extends Action.Writing {
     Tree.declareReads(this, reads);
   }
 
-  /// Takes effect only while its connection is the newest of its session.
+  /// A command that takes effect only while its connection is the newest connection of its session.
   sealed interface OfConnection extends TreeCommand {
     long session();
 
@@ -61,11 +61,12 @@ public sealed interface TreeCommand extends Action.Writing {
       var in = new WireReader(request);
       long session = in.u64();
       var passwordHash = in.bytes();
-      if (in.remaining() == 0) { // in the log of version 0.5.0
+      if (in.remaining() == 0) {
+        // the log of version 0.5.0 has no separate hash of the secret
         return new Reconnect(session, passwordHash, passwordHash);
       }
       var secretHash = in.bytes();
-      in.u32(); // the number, which has no effect
+      in.u32(); // the connection number, which has no effect
       return new Reconnect(session, passwordHash, secretHash);
     }
 
@@ -95,7 +96,7 @@ public sealed interface TreeCommand extends Action.Writing {
       List<Identity> identities,
       List<Packet> packets)
       implements OfConnection {
-    /// The most bytes of data that the reads of a command return.
+    /// The maximum number of data bytes that the reads within one command may return.
     public static final int READ_BYTES = 256 << 10;
 
     /// Whether a read may be included between the writes of a command. A read that sets a watch may
@@ -154,9 +155,12 @@ public sealed interface TreeCommand extends Action.Writing {
     }
   }
 
-  /// Deletes containers and znodes with a TTL, which the leader has found due.
+  /// A command that deletes the container znodes and TTL znodes that the leader has found to be
+  /// due.
   record Sweep(List<Due> znodes) implements TreeCommand {
-    /// @param revision the revision of the last change of its stat key
+    /// A znode that is due to be deleted.
+    ///
+    /// @param revision the revision of the last change of the znode's stat key
     public record Due(Bytes path, long revision) {}
 
     static Sweep read(Bytes request) throws MalformedException {

@@ -2,7 +2,8 @@ package io.quorate.store.zookeeper;
 
 import io.quorate.store.zookeeper.wire.ErrorCode;
 
-/// A request fails with an error of ZooKeeper. This is frequent, so it has no stack trace.
+/// Signals that a request fails with one of ZooKeeper's error codes. Such failures are frequent, so
+/// the exception has no stack trace.
 public final class TreeException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -28,13 +28,15 @@ public final class TreeKeys {
   private static final Bytes STAT = Bytes.utf8("stat");
   private static final Bytes SWEEP = Bytes.utf8("sweep");
 
-  /// What precedes the path in the keys of a znode: its data, its stat and its sweep key.
+  /// The prefixes (heads) that precede the path in the keys of a znode: one each for its data key,
+  /// its stat key and its sweep key.
   public static final List<Bytes> HEADS = List.of(Bytes.EMPTY, STAT, SWEEP);
 
   private TreeKeys() {}
 
-  /// The path or prefix towards whose size a key counts. A stat key counts towards its parent's
-  /// prefix, such as `/a/`, because it does not sort next to the other keys of its znode.
+  /// Returns the path or prefix towards whose size a key of the tree counts. A stat key counts
+  /// towards its parent's prefix, such as `/a/`, because it does not sort next to the other keys of
+  /// its znode.
   ///
   /// @param rest a key without its head, see [#HEADS]
   public static Bytes countedFor(Bytes rest) {
@@ -42,8 +44,8 @@ public final class TreeKeys {
     return slash > 0 && rest.at(slash - 1) == '/' ? rest.slice(0, slash) : rest;
   }
 
-  /// The stat key of a path. Different paths are guaranteed to have different keys only if they are
-  /// valid.
+  /// Returns the stat key of a path. Different paths are guaranteed to have different keys only if
+  /// the paths are valid.
   public static Bytes stat(Bytes path) {
     int slash = ZnodePaths.lastSlash(path);
     if (slash < 0 || path.equals(ZnodePaths.ROOT)) {
@@ -56,7 +58,8 @@ public final class TreeKeys {
     return Bytes.of(key.array());
   }
 
-  /// The stat keys of a znode's children. Each is the start of this range, followed by the name.
+  /// Returns the range of the stat keys of a znode's children. Each of these keys is the start of
+  /// the range, followed by the child's name.
   static KeyRange children(Bytes path) {
     return withPrefix(descendants(path).from().concat(ZnodePaths.ROOT));
   }
@@ -75,7 +78,8 @@ public final class TreeKeys {
     return SWEEP.concat(path);
   }
 
-  /// The sweep keys from the key of a path on.
+  /// Returns the range of the sweep keys (which mark containers and znodes with a TTL), starting at
+  /// the key of `path`.
   static KeyRange sweepFrom(Bytes path) {
     return new KeyRange(sweep(path), sweep(ZnodePaths.ROOT).endOfPrefix(), false);
   }

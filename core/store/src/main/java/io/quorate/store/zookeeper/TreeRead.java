@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Consecutive reads of a connection, which all see one state.
 ///
 /// @param lastZxid the zxid of the connection's last reply
-/// @param packets each has an [Operation.Read]
+/// @param packets the requests, each of which has an [Operation.Read]
 /// @param known earlier lists of children, by the path of their parent
 /// @param stepBytes once the replies have this size, the remaining requests wait for the next state
 /// @param maxReplyBytes a larger reply is replaced by an error
@@ -30,7 +30,7 @@ public record TreeRead(
 
   public record Watch(Bytes path, WatchKind kind) {}
 
-  /// The most bytes in a reply that ZooKeeper's Java client takes by default.
+  /// The size of the largest reply that ZooKeeper's Java client accepts by default.
   public static final int USUAL_CLIENT_BYTES = (1 << 20) - 1;
 
   /// The size of a reply to `getData` without the data: its header, the length of the data, and the
@@ -39,16 +39,20 @@ public record TreeRead(
 
   /// A reply about one znode that is larger than [#USUAL_CLIENT_BYTES].
   ///
-  /// @param bytes its size. It has not been sent if that is above `maxReplyBytes`
+  /// @param bytes the size of the reply. The reply has not been sent if its size is above
+  ///   `maxReplyBytes`
   public record LargeReply(Bytes path, boolean isList, long bytes) {}
 
-  /// @param revision the revision of the state
+  /// The replies to a [TreeRead], and the watches and lists of children that resulted from it.
+  ///
+  /// @param revision the revision of the state that was read
   /// @param answered how many of the requests have their reply
   /// @param lastZxid the zxid of the last of these replies
   /// @param frames the replies, and the events that `setWatches` has fired
   /// @param watches the watches that the requests set. They begin at the revision
   /// @param scanned the lists of children that were read from the state
-  /// @param outdated a known list that has changed. Its request has no reply yet
+  /// @param outdated a known list of children that has changed; the request for that list has no
+  ///   reply yet
   public record Result(
       long revision,
       int answered,
@@ -70,6 +74,8 @@ public record TreeRead(
     return keys;
   }
 
+  /// Adds the keys that a read needs to `keys`.
+  ///
   /// @return false if the read must not run on the loop, because it may scan
   private boolean addKeys(Operation.Read read, List<Bytes> keys) {
     return switch (read) {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the znodes and sessions of one state.
+/// Reads the znodes and sessions in one state of a tree.
 class TreeView {
   final Keys keys;
 
@@ -17,13 +17,13 @@ class TreeView {
     this.keys = keys;
   }
 
-  /// Null if the key does not exist.
+  /// Returns the value of a key; null if the key does not exist.
   @Nullable Bytes value(Bytes key) {
     var version = keys.live(key, Keys.NEWEST);
     return version == null ? null : KeyValues.value(keys.keyValue(key, version));
   }
 
-  /// Null if the znode does not exist, or the path is not valid.
+  /// Returns the znode at a path; null if it does not exist, or if the path is not valid.
   final @Nullable Znode find(Bytes path) throws TreeException {
     var stored = ZnodePaths.isValid(path) ? value(TreeKeys.stat(path)) : null;
     try {
@@ -41,7 +41,8 @@ class TreeView {
     return znode;
   }
 
-  /// Null if the session has ended. A record that cannot be read counts as ended.
+  /// Returns the session with this id; null if it has ended. A session whose record cannot be
+  /// decoded counts as ended.
   final @Nullable TreeSession session(long id) {
     var stored = value(TreeKeys.session(id));
     try {

@@ -8,7 +8,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.store.zookeeper.wire.Acl;
 import org.jspecify.annotations.Nullable;
 
-/// All of a znode except its data.
+/// The metadata of a znode, which is everything except its data.
 public record Znode(
     Lifetime lifetime,
     long czxid,
@@ -21,9 +21,10 @@ public record Znode(
   public enum Kind {
     PERSISTENT(0),
     EPHEMERAL(1),
-    /// Is deleted once it has had a child, and has none any more.
+    /// A container znode, which is deleted once it has had a child and has none left.
     CONTAINER(2),
-    /// Is deleted once it has no child, and its data were not set for its TTL.
+    /// A znode with a TTL, which is deleted once it has no children and its data have not been set
+    /// for the length of the TTL.
     WITH_TTL(3);
 
     private final int number;
@@ -42,6 +43,8 @@ public record Znode(
     }
   }
 
+  /// How long a znode lives: its kind, with the owner or the TTL that the kind needs.
+  ///
   /// @param value the session of an ephemeral znode, or the TTL in milliseconds; otherwise 0
   public record Lifetime(Kind kind, long value) {
     public static final Lifetime PERSISTENT = new Lifetime(Kind.PERSISTENT, 0);
@@ -49,16 +52,16 @@ public record Znode(
     public static final long MAX_TTL_MILLIS = (1L << 40) - 1;
   }
 
-  /// The fields that change when the data are set.
+  /// The fields of a znode that change when its data are set.
   ///
-  /// @param length -1 if the data are null
+  /// @param length the length of the data; -1 if the data are null
   public record Content(long mzxid, long mtime, int version, int length) {
     public static Content of(long zxid, long time, int version, @Nullable Bytes data) {
       return new Content(zxid, time, version, data == null ? -1 : data.length());
     }
   }
 
-  /// The fields that change when a child is created or deleted.
+  /// The fields of a znode that change when one of its children is created or deleted.
   ///
   /// @param made the number of children that were ever created. It numbers sequential znodes
   public record Children(long pzxid, int made, int count) {}
@@ -83,17 +86,19 @@ public record Znode(
     return new Znode(lifetime, czxid, ctime, content, children, next, itsVersion);
   }
 
-  /// The session of an ephemeral znode; otherwise 0.
+  /// Returns the id of the session that owns this znode if it is ephemeral; otherwise 0.
   public long owner() {
     return lifetime.kind == Kind.EPHEMERAL ? lifetime.value : 0;
   }
 
-  /// Whether it has a sweep key.
+  /// Whether this znode has a sweep key, which marks it for automatic deletion. Containers and
+  /// znodes with a TTL have one.
   public boolean isSwept() {
     return lifetime.kind == Kind.CONTAINER || lifetime.kind == Kind.WITH_TTL;
   }
 
-  /// Whether a sweep at this time deletes it.
+  /// Whether this znode is an empty container or an expired TTL znode that is due to be deleted at
+  /// the given time.
   boolean isDue(long nowMillis) {
     return children.count == 0
         && switch (lifetime.kind) {

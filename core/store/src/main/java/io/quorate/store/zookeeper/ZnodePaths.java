@@ -29,7 +29,7 @@ public final class ZnodePaths {
       }
       nameStart = next == '/' ? i + 1 : nameStart;
     }
-    // Invalid UTF-8 is decoded as U+FFFD, which is not allowed.
+    // Invalid UTF-8 is decoded as U+FFFD, which is not allowed in a path.
     return (path.length() == 1 || isName(path, nameStart, path.length()))
         && (isAscii || path.toUtf8().chars().allMatch(ZnodePaths::isAllowed));
   }
@@ -48,7 +48,8 @@ public final class ZnodePaths {
         || (character > 0xf8ff && character < 0xfff0);
   }
 
-  /// Whether ZooKeeper looks for a parent at all: the path has a slash, and no zero byte.
+  /// Whether ZooKeeper would look for the parent of this path at all. It does if the path has a
+  /// slash and no zero byte.
   static boolean namesParent(Bytes path) {
     return !hasZeroByte(path) && lastSlash(path) >= 0;
   }
@@ -62,7 +63,8 @@ public final class ZnodePaths {
     return false;
   }
 
-  /// The root is its own parent, and the parent of a path without a slash.
+  /// Returns the parent of a path. The root is its own parent, and also the parent of a path
+  /// without a slash.
   public static Bytes parent(Bytes path) {
     int slash = lastSlash(path);
     return slash <= 0 ? ROOT : path.slice(0, slash);
@@ -77,7 +79,7 @@ public final class ZnodePaths {
     return all;
   }
 
-  /// -1 if there is none.
+  /// Returns the position of the last slash in a path; -1 if there is none.
   static int lastSlash(Bytes path) {
     int at = path.length() - 1;
     while (at >= 0 && path.at(at) != '/') {

@@ -34,7 +34,7 @@ final class ZnodeReads {
   private final List<TreeRead.LargeReply> large = new ArrayList<>();
   private @Nullable ChildList outdated;
 
-  /// Where the current reply begins.
+  /// The position in the output at which the frame of the current reply begins.
   private int frame;
 
   ZnodeReads(TreeRead read, Keys state, long revision) {
@@ -59,8 +59,8 @@ final class ZnodeReads {
       answered++;
       if (packet.operation() instanceof Operation.SetWatches earlier) {
         restore(earlier);
-        // The reply repeats the zxid of the previous reply. If it carried a higher one, the client
-        // would send that zxid in its next `setWatches`, and miss events.
+        // The reply to `setWatches` repeats the zxid of the previous reply. If it carried a higher
+        // one, the client would send that zxid in its next `setWatches`, and miss events.
         Replies.empty(packet.xid(), zxid, ErrorCode.OK, out);
       } else {
         zxid = revision;
@@ -255,6 +255,8 @@ final class ZnodeReads {
     return hasHappened ? type : null;
   }
 
+  /// Sets one watch of an earlier connection again, or fires it if the client has missed its event.
+  ///
   /// @param missed gives the event that the client has missed, if there is one
   private void restore(
       Bytes path, WatchKind kind, Function<@Nullable Znode, @Nullable EventType> missed) {

@@ -22,9 +22,12 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Applies the writes of one connection, each at a revision of its own. The checks have ZooKeeper's
-/// order, because clients see only the first error.
+/// Applies the writes of one connection, each at a revision of its own. The checks run in the same
+/// order as in ZooKeeper, because clients see only the first error.
 final class ZnodeWrites {
+  /// The conditions under which the writes are applied: whether the group has space, and which ACL
+  /// schemes are valid.
+  ///
   /// @param knowsSasl whether an ACL may have the schemes `sasl` and `x509`
   record Rules(boolean hasSpace, boolean knowsSasl) {}
 
@@ -46,7 +49,8 @@ final class ZnodeWrites {
     this.observer = observer;
   }
 
-  /// Reports the keys that a request reads. The name of a sequential znode is not known yet.
+  /// Reports the keys that a request will read. The key of a new sequential znode cannot be
+  /// reported, because its name is not known yet.
   static void declareReads(Operation request, Action.Reads reads) {
     switch (request) {
       case Operation.SingleRead read when ZnodePaths.isValid(read.path()) -> {
@@ -71,7 +75,7 @@ final class ZnodeWrites {
     }
   }
 
-  /// @return the frames of the replies
+  /// Applies the requests of the command in order, and returns the frames of their replies.
   Bytes applyAll() {
     var replies = new WireWriter(96 * command.packets().size());
     long readBytes = 0;
@@ -125,7 +129,8 @@ final class ZnodeWrites {
     }
   }
 
-  /// A failed multi is a successful request, whose parts have errors.
+  /// Applies the parts of a multi atomically. A failed multi is answered as a successful request
+  /// whose parts carry errors.
   private void applyMulti(List<Operation.SingleWrite> parts, Draft draft) {
     int done = 0;
     try {
@@ -261,7 +266,8 @@ final class ZnodeWrites {
     check(expected == Operation.ANY_VERSION || expected == present, ErrorCode.BAD_VERSION);
   }
 
-  /// Checks the expected version, and returns the next one. It skips -1, which matches any version.
+  /// Checks the version that a request expects, and returns the znode's next version. The sequence
+  /// skips -1, because that value matches any version.
   private static int nextVersion(int expected, int present) throws TreeException {
     requireVersion(expected, present);
     return present + 1 == Operation.ANY_VERSION ? 0 : present + 1;

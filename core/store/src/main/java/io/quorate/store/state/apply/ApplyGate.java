@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
 /// while data they need is being fetched from the engine, while a worker prepares a command that
 /// scans many keys, and in the few cases in which the [DeleteWriter] needs a delay.
 public final class ApplyGate {
-  /// Progress of fetching the data for the next batch.
+  /// How far the fetching of the data that the next batch of commands needs has come.
   private Fetching fetching = Fetching.NOTHING;
 
   /// Whether a command of the batch scans ranges or the keys of leases, or reads a long key.
@@ -33,7 +33,7 @@ public final class ApplyGate {
 
   private enum Fetching {
     NOTHING,
-    /// Waits for the prefetch that began when the batch was announced.
+    /// The gate is waiting for the prefetch that began when the batch was announced.
     IN_PROGRESS,
     /// The data that the prefetch did not cover have been requested as well.
     FETCHED
@@ -68,6 +68,9 @@ public final class ApplyGate {
     }
   }
 
+  /// Returns whether the first of these commands can be applied now. If it cannot, `ready` runs
+  /// when the caller should ask again.
+  ///
   /// @param responseNeeded whether a local caller waits for responses
   public boolean ready(Iterable<Bytes> commands, boolean responseNeeded, Runnable ready) {
     var first = commands.iterator().hasNext() ? commands.iterator().next() : Bytes.EMPTY;
@@ -104,6 +107,9 @@ public final class ApplyGate {
     return isPreparing || deletes.isHoldingCommand();
   }
 
+  /// Returns whether the next command of a batch can be applied now. If it cannot, `ready` runs
+  /// when the caller should ask again.
+  ///
   /// @param responseNeeded whether a local caller waits for the response
   public boolean hasRoom(Bytes next, boolean responseNeeded, Runnable ready) {
     return hasRoom(next, ready) && canBeApplied(next, responseNeeded, ready);

@@ -49,7 +49,7 @@ public final class CommandTable {
 
   /// The commands that a group refuses while it follows a running etcd, or while it waits after a
   /// restore for the revision at which it continues (its floor). The command that ends a
-  /// transaction is not among them, because the deletion of a group needs it.
+  /// transaction is not on this list, because the deletion of a group needs it.
   static final List<CommandType> OF_SERVED_GROUPS =
       Stream.concat(
               Stream.of(
@@ -96,6 +96,8 @@ public final class CommandTable {
         command.isEmpty() ? null : BY_NUMBER[Byte.toUnsignedInt(command.at(0))]);
   }
 
+  /// Decodes a command of any type in the table.
+  ///
   /// @throws MalformedException if this version does not know the encoding
   public static Command decode(Bytes command) throws MalformedException {
     var type = typeOf(command).orElse(null);

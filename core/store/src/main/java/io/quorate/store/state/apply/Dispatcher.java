@@ -37,7 +37,7 @@ public final class Dispatcher {
   private final Sessions sessions;
   private final Follower follower;
 
-  /// Opens all subjects.
+  /// Creates the dispatcher, and opens all subjects of the [CommandTable].
   public Dispatcher(ApplyContext context) {
     this.context = context;
     CommandTable.SUBJECTS.forEach(subject -> subjects.add(subject.open(context)));
@@ -51,6 +51,8 @@ public final class Dispatcher {
         leases -> KindRules.endLeases(context.kind(), writes, leases, ofTree));
   }
 
+  /// Applies one encoded command to the store, and returns its outcome.
+  ///
   /// @param responseNeeded whether a local caller waits for the response
   public Outcome apply(Bytes command, boolean responseNeeded) {
     var flusher = context.storage().layers().flusher();
@@ -132,7 +134,7 @@ public final class Dispatcher {
     return isFollowing ? Failure.FOLLOWING : Failure.JUST_RESTORED;
   }
 
-  /// Writes the state of the subjects, to compare replicas.
+  /// Writes the state of the subjects to `out`, so that replicas can be compared.
   public void write(WireWriter out) {
     for (var subject : subjects) {
       if (subject instanceof Subject.Digested digested) {

@@ -27,15 +27,17 @@ public final class Fetcher {
   /// The most requests that are combined into one read.
   private static final int MAX_BATCH = 64;
 
-  /// Maximum size of the values in memory at a time. Values beyond it are read when they are
-  /// needed.
+  /// The maximum total size of the values that a fetch holds in memory at a time. Values beyond
+  /// this limit are read only when they are needed.
   private static final long VALUE_BYTES = 8 << 20;
 
-  /// How many single keys one step reads.
+  /// The number of single keys that one step of a fetch reads from the engine.
   private static final int STEP_KEYS = 1024;
 
   private record Fetch(ReadSet readSet, Runnable then) {}
 
+  /// A key to read from the engine, with or without its value.
+  ///
   /// @param cached the live version, or a delete; null if the cache does not know the key
   private record KeyToFetch(Bytes key, boolean withValue, @Nullable Version cached) {}
 
@@ -46,11 +48,14 @@ public final class Fetcher {
   private final int readAheadKeys;
   private final ArrayDeque<Fetch> waiting = new ArrayDeque<>();
 
-  /// Called when the current read is done; null if there is none.
+  /// The actions to run when the current read is done; null if no read is in progress.
   private @Nullable List<Runnable> callbacks;
 
+  /// Creates a fetcher that reads on the worker `reader`.
+  ///
   /// @param readAheadKeys how many keys of a command or lease are read ahead, counted as in
-  ///   [ScanBudget]. The cache does not hold ranges; this only warms the engine's own cache
+  ///   [ScanBudget]. The cache does not hold ranges, so reading ahead only warms the engine's own
+  ///   cache
   public Fetcher(Layers layers, Worker reader, int readAheadKeys) {
     this.engine = layers.engine();
     this.reader = reader;
@@ -143,10 +148,12 @@ public final class Fetcher {
         });
   }
 
-  /// @return the number of keys that the work counts as
+  /// Reads the start of a range in advance, to warm the engine's cache.
+  ///
+  /// @return the cost of this work, as a number of scanned keys
   private long readAhead(EngineKeys from, ReadSet.Range range) {
     if (spans.hasMoreKeys(range.keys(), readAheadKeys)) {
-      return 1; // its command will be prepared on a worker
+      return 1; // the command with this range will be prepared on a worker
     }
     var found = new ArrayList<Found>();
     long work = 1;
@@ -196,6 +203,8 @@ public final class Fetcher {
     final List<@Nullable Bytes> keyValues = new ArrayList<>();
     private final ResponseBudget budget = new ResponseBudget(VALUE_BYTES);
 
+    /// Does the next step of the combined read, on the worker.
+    ///
     /// @return whether the read is complete
     boolean step(Engine from) {
       if (!scans.isEmpty()) {

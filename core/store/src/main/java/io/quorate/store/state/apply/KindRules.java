@@ -18,12 +18,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rules that depend on the [GroupKind]. They are collected here, so that etcd's model need not
-/// know trees.
+/// The rules that depend on the [GroupKind]. They are collected here, so that the code for etcd's
+/// data model need not know about ZooKeeper trees.
 final class KindRules {
   private KindRules() {}
 
-  /// Why a decoded request must have no effect; null if it may be applied.
+  /// Returns the reason why the kind of the group forbids a decoded request; null if the request
+  /// may be applied.
   static @Nullable Failure refusal(ApplyContext context, @Nullable Object request) {
     if (!context.hasLevel(FeatureLevel.TREES)) {
       return request instanceof TreeCommand ? Failure.MALFORMED_REQUEST : null;

@@ -36,15 +36,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The keys of a large delete are only counted here. `DeleteWriter` writes their changes later.
 ///
-/// @param changes the changes of all its writes
-/// @param writes one for each revision
-/// @param inTree what its writes have done, if the store is a tree
+/// @param changes the changes of all writes of the command
+/// @param writes the command's writes, one for each revision
+/// @param inTree what the writes have done to znodes, if the store is a tree
 /// @param outcome the outcome, unless an alarm or an invalid request rejects the command first
 public record PreparedCommand(
     Memtable changes, List<AppliedWrite> writes, List<TreeChange> inTree, Outcome outcome) {
   /// The changes of one revision.
   ///
-  /// @param changes without the changes of the pending deletes
+  /// @param changes the changes, except those of the pending deletes
   public record AppliedWrite(long revision, List<Change> changes, List<PendingDelete> pending) {
     static AppliedWrite of(Write write) {
       return new AppliedWrite(
@@ -52,7 +52,9 @@ public record PreparedCommand(
     }
   }
 
-  /// @param state contains everything applied before
+  /// Computes the effect of a command without changing the store.
+  ///
+  /// @param state a view that contains everything applied before the command
   /// @param slice a delete that exceeds this size becomes a pending one, whose changes are written
   ///   later
   /// @param budget limits the size of the response
@@ -102,7 +104,8 @@ public record PreparedCommand(
     };
   }
 
-  /// Lets the command's handler add these changes to a state, on the loop.
+  /// Returns an action with which the command's handler adds the prepared changes to the store, on
+  /// the loop.
   ApplyContext.PreparedWrite in(ApplyContext context) {
     return () -> {
       context.storage().layers().memtables().adopt(changes);

@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// What has to be read from the engine before some commands are applied: keys, ranges and the keys
 /// of leases.
 public final class ReadSet implements Action.Reads {
+  /// A range of keys that a command reads.
+  ///
   /// @param withValues whether the values are needed as well
-  /// @param command the number of the command that reads it, counted from 0
+  /// @param command the number of the command that reads the range, counted from 0
   record Range(KeyRange keys, boolean withValues, int command) {}
 
   /// If a transaction across groups has read more keys or ranges than this, its single keys are
@@ -34,7 +36,7 @@ public final class ReadSet implements Action.Reads {
   private final LayeredKeys inMemory;
   private final @Nullable WriteObserver observer;
 
-  /// For each key, whether its value is needed as well.
+  /// The single keys to fetch, each with a flag that says whether its value is needed as well.
   private final Map<Bytes, Boolean> keys = new LinkedHashMap<>();
 
   private final List<Range> ranges = new ArrayList<>();
@@ -61,9 +63,9 @@ public final class ReadSet implements Action.Reads {
     return readSet;
   }
 
-  /// What these commands will read and is not in memory yet.
+  /// Returns the data that these commands will read and that are not in memory yet.
   ///
-  /// @param observer may need previous values; null if there is none
+  /// @param observer the observer of writes, which may need previous values; null if there is none
   static ReadSet of(
       Iterable<Bytes> commands, LayeredKeys inMemory, @Nullable WriteObserver observer) {
     var readSet = new ReadSet(inMemory, observer);
@@ -87,7 +89,7 @@ public final class ReadSet implements Action.Reads {
     return keys.isEmpty() && !hasScans() && !hasLongKey;
   }
 
-  /// Whether it contains ranges or leases, not only single keys.
+  /// Whether the read set contains ranges or leases, not only single keys.
   boolean hasScans() {
     return !ranges.isEmpty() || !leases.isEmpty();
   }

@@ -4,8 +4,8 @@ import io.quorate.store.storage.Layers;
 import io.quorate.store.storage.mvcc.EngineKeys;
 import io.quorate.store.storage.mvcc.Keys;
 
-/// How many keys a command may scan on the loop. This is checked before the command is applied,
-/// because it cannot be interrupted.
+/// How many keys a command may scan on the loop. The budget is checked before the command is
+/// applied, because a command cannot be interrupted.
 ///
 /// Deleted keys count until they are purged, and a large key or value counts as several keys. A
 /// range or lease counts as one key even if it is empty, because it takes a read to find that out.
@@ -13,8 +13,8 @@ final class ScanBudget {
   /// Reading this many bytes of a value takes as long as scanning one key.
   private static final int VALUE_BYTES = 8 << 10;
 
-  /// Each this many bytes of a key count as one more scanned key, because a scan passes over the
-  /// bytes of a key several times.
+  /// A key counts as one more scanned key for every `KEY_BYTES` bytes of its length, because a scan
+  /// passes over the bytes of a key several times.
   private static final int KEY_BYTES = 512;
 
   private final Layers layers;
@@ -25,10 +25,11 @@ final class ScanBudget {
     this.keysLeft = keys;
   }
 
-  /// Whether the scans of a command exceed the budget. Takes no longer than the budget allows.
+  /// Whether the scans of a command exceed the budget. The check itself takes no longer than the
+  /// budget allows.
   boolean isExceededBy(ReadSet readSet) {
     if (readSet.hasLongKey()) {
-      return true; // its lookup may read megabytes, because no cache keeps such a key
+      return true; // looking up a long key may read megabytes, because no cache keeps it
     }
     readSet.ranges().forEach(this::scan);
     readSet.leases().forEach(this::scan);

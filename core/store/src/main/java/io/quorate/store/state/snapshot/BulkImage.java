@@ -44,7 +44,8 @@ public final class BulkImage extends EngineImage {
   private final PieceChain chain = new PieceChain();
   private boolean hasBegun;
 
-  /// An index into [#FAMILIES]. It is past their end if no further entries follow.
+  /// The column family whose entries are being added, as an index into [#FAMILIES]. It is past the
+  /// end of that list if no further entries follow.
   private int family;
 
   private EngineView.@Nullable Cursor entries;
@@ -115,6 +116,8 @@ public final class BulkImage extends EngineImage {
     return true;
   }
 
+  /// Adds the next engine entry to the image or, after the last entry, the next span.
+  ///
   /// @return false if all entries and spans have been added
   private boolean addEntryOrSpan(WireWriter out) {
     if (family < FAMILIES.size()) {
@@ -128,7 +131,7 @@ public final class BulkImage extends EngineImage {
     return true;
   }
 
-  /// Adds the next entry of the family, or moves on to the next family.
+  /// Adds the next entry of the current column family to the image, or moves on to the next family.
   private void addEntry(WireWriter out) {
     if (entries == null) {
       entries = state.entries().scan(FAMILIES.get(family), Bytes.EMPTY, null);

@@ -41,7 +41,7 @@ final class BulkReader implements AutoCloseable {
   private @Nullable Durable at;
   private long spanBytes;
 
-  /// The kind of the last item.
+  /// The kind of the item that was last read from the image.
   private int kind = BulkImage.FILE;
 
   // This field and the next three track the entries of the current family.
@@ -50,6 +50,8 @@ final class BulkReader implements AutoCloseable {
   private long bytes;
   private Engine.@Nullable Loader loader;
 
+  /// Creates a reader that writes the image to a new engine.
+  ///
   /// @param directory the engine's directory, which must not exist yet
   /// @param spans takes the spans of the image
   BulkReader(Engines engines, String directory, ValueLog.Sizes sizes, SpanCopy.Reader spans) {
@@ -62,12 +64,14 @@ final class BulkReader implements AutoCloseable {
     this.loadedBytes = sizes.appendBytes();
   }
 
-  /// Whether this is the first piece of such an image.
+  /// Whether `piece` is the first piece of a [BulkImage].
   static boolean reads(Bytes piece) {
     return piece.length() > PieceChain.HEAD && piece.at(PieceChain.HEAD) == BulkImage.VERSION;
   }
 
-  /// @throws MalformedException if it is not the next piece
+  /// Checks the next piece of the image, and writes its content to the engine.
+  ///
+  /// @throws MalformedException if `piece` is not the next piece
   void add(Bytes piece) throws MalformedException {
     chain.read(piece, this::read);
   }
@@ -77,7 +81,7 @@ final class BulkReader implements AutoCloseable {
     return files.bufferedBytes() + (loader == null ? bytes : 0);
   }
 
-  /// The size of the spans, which a store keeps only in memory.
+  /// The size in bytes of the received spans, which a store keeps only in memory.
   long spanBytes() {
     return spanBytes;
   }
@@ -119,7 +123,7 @@ final class BulkReader implements AutoCloseable {
     return name;
   }
 
-  /// Completes the items of one kind.
+  /// Finishes writing the items of the current kind, before the items of the kind `next` begin.
   private void begin(int next) throws MalformedException {
     boolean isLater =
         next == BulkImage.ENGINE_FILE
@@ -167,7 +171,7 @@ final class BulkReader implements AutoCloseable {
     }
   }
 
-  /// Makes the state durable, and hands over its engine.
+  /// Makes the received state durable, and hands its engine over to the caller.
   ///
   /// @throws MalformedException if pieces are missing
   Engine finish() throws MalformedException {

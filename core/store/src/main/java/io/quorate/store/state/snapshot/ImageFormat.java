@@ -32,7 +32,8 @@ import java.util.List;
 final class ImageFormat {
   static final int VERSION = 1;
 
-  /// The format of an image with a feature level. Versions without feature levels refuse it.
+  /// The format version of an image that has a feature level. Releases that do not know feature
+  /// levels refuse such an image.
   static final int VERSION_WITH_LEVEL = 2;
 
   static final int CHANGE = 1;
@@ -47,7 +48,7 @@ final class ImageFormat {
 
   /// The start of an image.
   ///
-  /// @param at the last applied entry, and the replica's own data for it
+  /// @param at the last applied entry, and the replica's own data for that entry
   record Head(
       Durable at,
       Meta.Revisions revisions,
@@ -151,6 +152,8 @@ final class ImageFormat {
 
   private ImageFormat() {}
 
+  /// Reads the feature level of an image.
+  ///
   /// @throws MalformedException if this version does not support the feature level
   static long readLevel(WireReader in) throws MalformedException {
     long level = in.count();

@@ -33,7 +33,7 @@ final class ImageReader {
     /// Receives a record about users and roles.
     void auth(Bytes key, Bytes value);
 
-    /// Receives the changes in order.
+    /// Receives one change of a key. The changes arrive in the order of their revisions.
     void change(Version version, Bytes key, Bytes keyValue);
   }
 
@@ -49,8 +49,10 @@ final class ImageReader {
     this.content = content;
   }
 
-  /// @throws MalformedException if it is not the next piece of an image. A part of it may have been
-  ///   passed on before
+  /// Validates the next piece of the image, and passes its content to the sink.
+  ///
+  /// @throws MalformedException if `piece` is not the next piece of an image. The sink may already
+  ///   have received a part of it
   void add(Bytes piece) throws MalformedException {
     chain.read(piece, this::read);
   }
@@ -75,7 +77,7 @@ final class ImageReader {
     return head;
   }
 
-  /// The directory of groups; empty before the first piece.
+  /// The directory of groups in the image; empty until the first piece has been read.
   GroupDirectory groups() {
     return head == null ? GroupDirectory.EMPTY : head.groups();
   }
@@ -93,7 +95,7 @@ final class ImageReader {
     return head == null ? 0 : head.featureLevel();
   }
 
-  /// The number of changes so far.
+  /// The number of changes read from the image so far.
   long count() {
     return count;
   }

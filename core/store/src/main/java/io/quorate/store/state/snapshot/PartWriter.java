@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// Cuts the content of a snapshot into the [LoadPart]s that fill a group on a running cluster.
 ///
 /// Users, sessions and unfinished transactions across groups are left out, as in [SessionRemoval].
-/// Memory holds one part.
+/// Only one part is in memory at a time.
 public final class PartWriter implements StoreImport.Sink {
-  /// The limits of a part. A larger change gets a part of its own.
+  /// The maximum number of items and bytes in a part. A change that exceeds the size limit gets a
+  /// part of its own.
   public record Size(int items, int bytes) {
-    /// A node applies such a part in a few milliseconds. It fits into a request whatever
-    /// `--max-request-bytes` is.
+    /// The default limits. A node applies a part of this size in a few milliseconds, and the part
+    /// fits into a request whatever `--max-request-bytes` is.
     public static final Size DEFAULT = new Size(1000, 256 << 10);
   }
 
@@ -32,7 +33,7 @@ public final class PartWriter implements StoreImport.Sink {
   private long index;
   private long bytes;
 
-  /// @param parts takes each encoded part
+  /// Creates a writer that passes each encoded part to `parts`.
   public PartWriter(Size size, Consumer<Bytes> parts) {
     this.size = size;
     this.parts = parts;
@@ -70,7 +71,8 @@ public final class PartWriter implements StoreImport.Sink {
     return reader((_, _) -> {});
   }
 
-  /// @param observer also gets the key and the version of each change
+  /// Returns a snapshot reader that passes the content to this writer, and also tells `observer`
+  /// the key and the version of each change.
   SnapshotReader reader(BiConsumer<Bytes, Version> observer) {
     return new SnapshotReader(
         new ImageReader.Sink() {

@@ -15,11 +15,11 @@ import java.util.zip.CRC32C;
 final class PieceChain {
   /// Reads the content of a piece.
   interface Content {
-    /// @return whether the image has ended
+    /// Reads the content of one piece, and returns whether the image ends with it.
     boolean read(WireReader in) throws MalformedException;
   }
 
-  /// Where the content of a piece begins.
+  /// The offset in a piece at which its content begins.
   static final int HEAD = Integer.BYTES + 1;
 
   private int checksum;
@@ -29,7 +29,7 @@ final class PieceChain {
     return hasEnded;
   }
 
-  /// Begins a piece with about this much content.
+  /// Begins to write a piece that will hold about `bytes` bytes of content.
   WireWriter begin(int bytes) {
     var out = new WireWriter(bytes + bytes / 8);
     out.u32(checksum);
@@ -37,7 +37,7 @@ final class PieceChain {
     return out;
   }
 
-  /// Completes a piece.
+  /// Completes a piece by filling in its checksum and the flag for the last piece.
   Bytes end(WireWriter out, boolean isLast) {
     hasEnded = isLast;
     out.array()[Integer.BYTES] = (byte) (isLast ? 1 : 0);
@@ -56,7 +56,7 @@ final class PieceChain {
 
   /// Checks a piece, and passes its content on.
   ///
-  /// @throws MalformedException if it is not the next piece
+  /// @throws MalformedException if `piece` is not the next piece
   void read(Bytes piece, Content content) throws MalformedException {
     if (hasEnded) {
       throw new MalformedException("the snapshot continues after its last piece");

@@ -1,7 +1,7 @@
 package io.quorate.store.state.snapshot;
 
-/// The access control that protected a group, but is not part of its snapshot. A restore needs to
-/// know it, to notice that it would widen access.
+/// The access control that protected a group, but is not part of its snapshot. A restore needs this
+/// information to notice that it would widen access to the data.
 public enum Protection {
   NONE,
 

@@ -27,6 +27,8 @@ public final class RecoveredParts {
   /// The newest version of each key that the committed transactions write.
   private final Map<Bytes, Version> versions = new TreeMap<>();
 
+  /// Creates a converter for the snapshot of one group.
+  ///
   /// @param committed the writes of the transactions that are prepared in the snapshot, and that
   ///   their coordinators have committed
   /// @param parts takes each encoded part
@@ -51,9 +53,10 @@ public final class RecoveredParts {
     return reader.summary().revisions();
   }
 
-  /// Writes the last parts.
+  /// Writes the last parts, which include the writes of the committed transactions.
   ///
-  /// @param end has the revisions before the writes of the transactions
+  /// @param end the end of the load, with the revisions as they are before the writes of the
+  ///   transactions
   /// @return the revision of the recovered group
   public long finish(LoadPart.End end) {
     long newest = end.revisions().newest();
@@ -64,7 +67,8 @@ public final class RecoveredParts {
     return newest;
   }
 
-  /// @return whether a key has changed
+  /// Adds the writes of a committed transaction at `revision`, and returns whether any key has
+  /// changed.
   private boolean write(Request.Txn txn, long revision) {
     int sub = 0;
     for (var op : txn.success()) {

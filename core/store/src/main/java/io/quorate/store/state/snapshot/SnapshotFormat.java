@@ -21,7 +21,8 @@ public final class SnapshotFormat {
   public static final int MAGIC = 0x51_53_4e_50;
   public static final int VERSION = 1;
 
-  /// Maximum length of a part. It has room for the largest possible value.
+  /// The maximum length of a part of a snapshot file. It leaves room for the largest possible
+  /// value.
   public static final int MAX_PART = 1 << 30;
 
   public static final int BLOCK = 512;
@@ -32,7 +33,8 @@ public final class SnapshotFormat {
   /// @param cluster id of the cluster in which it was taken
   /// @param newest the newest revision
   /// @param compacted the compacted revision; -1 if nothing was compacted
-  /// @param protection is recorded from [FeatureLevel#REVISION_FLOOR] on
+  /// @param protection the access control that protected the group. It is recorded from
+  ///   [FeatureLevel#REVISION_FLOOR] on
   public record Head(long cluster, long newest, long compacted, Protection protection) {
     /// The protections, indexed by their codes in the file.
     private static final List<Protection> PROTECTIONS =
@@ -93,9 +95,9 @@ public final class SnapshotFormat {
     return Head.CODEC.decode(in.raw(in.u32()));
   }
 
-  /// The zero bytes after the last part: end mark and padding.
+  /// Returns the zero bytes that follow the last part: the end marker and the padding.
   ///
-  /// @param before length of the file up to here
+  /// @param before the length of the file before these bytes
   static Bytes end(long before) {
     long rest = (before + 4) % BLOCK;
     return Bytes.of(new byte[4 + (int) (rest == 0 ? 0 : BLOCK - rest)]);

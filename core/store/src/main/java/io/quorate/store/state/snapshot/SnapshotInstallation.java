@@ -7,8 +7,8 @@ import io.quorate.base.MalformedException;
 import io.quorate.replica.ports.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/// Gives a store the state of a snapshot file, with its sessions and its position in the log. So
-/// the store can then apply the entries that followed the snapshot, which it cannot do after a
+/// Gives a store the state of a snapshot file, with its sessions and its position in the log. The
+/// store can then apply the log entries that followed the snapshot, which it cannot do after a
 /// restore.
 ///
 /// The caller protects the file against damage, because this class does not verify its SHA-256.
@@ -18,7 +18,10 @@ public final class SnapshotInstallation {
   private final SnapshotParts parts = new SnapshotParts(this::addPart);
   private SnapshotFormat.@Nullable Head head;
 
-  /// @param directory a name that no state of this store has had
+  /// Begins to install a snapshot file in `store`.
+  ///
+  /// @param directory the directory for the new state. No earlier state of this store may have had
+  ///   this name
   public SnapshotInstallation(StateMachine<?> store, String directory) {
     this.store = store;
     this.installation = store.install(directory);
@@ -37,6 +40,8 @@ public final class SnapshotInstallation {
     }
   }
 
+  /// Completes the installation, and switches the store to the new state.
+  ///
   /// @return the head of the snapshot
   /// @throws MalformedException if the snapshot is incomplete
   public SnapshotFormat.Head finish() throws MalformedException {

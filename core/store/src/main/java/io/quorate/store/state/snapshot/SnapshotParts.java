@@ -28,7 +28,7 @@ final class SnapshotParts {
     this.receiver = receiver;
   }
 
-  /// Passes on each part that the chunk completes.
+  /// Takes the next chunk of the file, and passes each part that it completes to the receiver.
   void add(Bytes chunk) throws MalformedException {
     var rest = chunk;
     while (field != Field.END && !rest.isEmpty()) {

@@ -54,11 +54,11 @@ public final class SnapshotReader {
         public void change(Version version, Bytes key, Bytes keyValue) {}
       };
 
-  /// The content of a snapshot.
+  /// A summary of the content of a snapshot.
   ///
   /// @param changes number of changes
-  /// @param groups the cluster's other groups, whose data are not in it. Each has its confirmed era
-  ///   in place of the first
+  /// @param groups the cluster's other groups, whose data are not in the snapshot. Each is listed
+  ///   with its confirmed era in place of its first era
   /// @param nodes the members of the cluster
   public record Summary(
       SnapshotFormat.Head head,
@@ -71,7 +71,8 @@ public final class SnapshotReader {
       this(head, changes, groups, RevisionGap.NONE, List.of(), Topology.NONE);
     }
 
-    /// The zone of each member; empty for one without a zone.
+    /// Returns the zone of each member by the member's name. The zone is empty for a member that
+    /// has none.
     public Map<String, String> zonesByName() {
       var zones = new TreeMap<String, String>();
       nodes.forEach(node -> zones.put(node.name(), topology.zoneOf(node.id())));
@@ -83,7 +84,7 @@ public final class SnapshotReader {
     }
   }
 
-  /// A group with which a new cluster begins.
+  /// A restored group with which a new cluster begins.
   ///
   /// @param origin identifies the restored state; never 0
   public record Restored(Meta.Revisions revisions, long origin) {}
@@ -92,18 +93,18 @@ public final class SnapshotReader {
   private final @Nullable StoreInstallation filled;
   private SnapshotFormat.@Nullable Head head;
 
-  /// Only validates.
+  /// Creates a reader that only validates the snapshot.
   public SnapshotReader() {
     this(NOBODY);
   }
 
-  /// Validates, and passes the content on.
+  /// Creates a reader that validates the snapshot, and passes its content to `content`.
   SnapshotReader(ImageReader.Sink content) {
     filled = null;
     pieces = new ImageReader(content);
   }
 
-  /// Validates and restores.
+  /// Creates a reader that validates the snapshot, and restores it into a new engine.
   ///
   /// @param directory an empty directory
   public SnapshotReader(Engines engines, String directory) {
@@ -113,7 +114,9 @@ public final class SnapshotReader {
     pieces = filled.pieces();
   }
 
-  /// @throws MalformedException if a snapshot of this version starts differently
+  /// Checks the magic number and the format version at the start of a snapshot file.
+  ///
+  /// @throws MalformedException if they are not those that this version writes
   public static void checkBeginning(int magic, int version) throws MalformedException {
     if (magic != SnapshotFormat.MAGIC) {
       throw new MalformedException(
@@ -125,7 +128,9 @@ public final class SnapshotReader {
     }
   }
 
-  /// @throws MalformedException if it is not the next part
+  /// Reads the next part of the snapshot file.
+  ///
+  /// @throws MalformedException if `part` is not the next part
   public void add(Bytes part) throws MalformedException {
     if (head == null) {
       var in = new WireReader(part);
@@ -140,7 +145,7 @@ public final class SnapshotReader {
     }
   }
 
-  /// The content, after all parts were added.
+  /// Returns a summary of the snapshot's content, after all parts have been added.
   ///
   /// @throws MalformedException if parts are missing
   public Summary summary() throws MalformedException {
@@ -164,7 +169,7 @@ public final class SnapshotReader {
   /// dropped.
   ///
   /// @param trailer the trailer of the file, which identifies the snapshot
-  /// @param bump the value of `--bump-revision`; empty to continue at the floor
+  /// @param bump the value of `--bump-revision`; empty to continue at the revision floor
   /// @param groups the restored groups other than `default`, if this snapshot is of `default`
   /// @throws MalformedException if parts are missing
   public Restored finish(Bytes trailer, OptionalLong bump, GroupDirectory groups)
@@ -180,8 +185,8 @@ public final class SnapshotReader {
     return new Restored(revisions, origin);
   }
 
-  /// The revisions with which a restored store begins. Without a bump, it has an open revision gap,
-  /// which a command in the group's log later ends at the revision floor.
+  /// The revisions with which a restored store begins. Without `--bump-revision`, the store has an
+  /// open revision gap, which a command in the group's log later ends at the revision floor.
   public static Meta.Revisions revisionsOfNewCluster(
       Meta.Revisions found, OptionalLong bump, boolean isLogOfMachine) {
     return bump.isEmpty()
@@ -189,8 +194,9 @@ public final class SnapshotReader {
         : found.bumpedBy(bump.getAsLong(), isLogOfMachine);
   }
 
-  /// Identifies the restored state, so that the members of the new cluster can verify that all of
-  /// them begin with the same one. The directory contains the origin of each other group.
+  /// Returns a number that identifies the restored state, so that the members of the new cluster
+  /// can verify that they all begin with the same state. The directory of groups contains the
+  /// corresponding number of each other group.
   static long origin(Bytes trailer, Meta.Revisions revisions, GroupDirectory groups) {
     var out = new WireWriter();
     out.raw(trailer);

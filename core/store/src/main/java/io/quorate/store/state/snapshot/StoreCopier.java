@@ -6,7 +6,8 @@ import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.EngineException;
 import java.util.function.BooleanSupplier;
 
-/// Fills an installation with an image of the same node, one piece in each task of a worker.
+/// Copies a store within one node, by filling a [StoreInstallation] from an image. Each task of a
+/// worker copies one piece.
 public final class StoreCopier {
   private static final int PIECE_BYTES = 1 << 20;
 
@@ -21,8 +22,10 @@ public final class StoreCopier {
     this.storage = storage;
   }
 
-  /// @param then runs when the copy is complete. If the copy is abandoned, it is deleted and this
-  ///   does not run
+  /// Copies the remaining pieces of the image.
+  ///
+  /// @param then runs when the copy is complete. If the copy is abandoned, the copy is deleted and
+  ///   `then` does not run
   public void run(BooleanSupplier isAbandoned, Runnable then) {
     if (isAbandoned.getAsBoolean()) {
       image.close();

@@ -15,8 +15,8 @@ import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Version;
 import java.util.List;
 
-/// Extracts what etcd can hold from a snapshot while it arrives. It is the reverse of
-/// [StoreImport]. Only the records about users stay in memory.
+/// Extracts the data that etcd can hold from a snapshot file, while the file arrives. This is the
+/// reverse of [StoreImport]. Only the records about users stay in memory.
 ///
 /// Sessions, their answers and transactions across groups are left out. The lease of a session
 /// becomes an ordinary lease.
@@ -26,6 +26,8 @@ public final class StoreExport {
   private final ImageReader pieces;
   private boolean hasHead;
 
+  /// Creates an export that passes the snapshot's data to a sink.
+  ///
   /// @param sink receives all leases in the order of their unsigned ids, and then all changes
   public StoreExport(StoreImport.Sink sink) {
     pieces = new ImageReader(new Filter(sink));
@@ -40,15 +42,18 @@ public final class StoreExport {
     if (hasHead) {
       pieces.add(part);
     }
-    hasHead = true; // The image repeats the revisions of the head.
+    hasHead = true; // The file's head is skipped, because the image repeats its revisions.
   }
 
+  /// Returns the revisions of the complete snapshot.
+  ///
   /// @throws MalformedException if the snapshot is incomplete
   public Meta.Revisions revisions() throws MalformedException {
     return pieces.end().revisions();
   }
 
-  /// The number of another group, in a snapshot of `default`.
+  /// Returns the number of the named group. The snapshot must be of `default`, which holds the
+  /// directory of groups.
   public int numberOf(String group) throws MalformedException {
     return pieces
         .groups()

@@ -39,23 +39,27 @@ public final class StoreImage extends EngineImage {
   private Records records;
   private RetainedChanges content;
 
-  /// The sum over the changes of the image, if the store knows it without reading them.
+  /// The count and total size of the image's changes, if the store knows them without reading the
+  /// changes.
   private final @Nullable VersionSum knownChanges;
 
   private final PieceChain chain = new PieceChain();
 
-  /// The number of the changes, and the length of all items, that were read or skipped.
+  /// How many changes have been read or skipped so far, and the total length of all items read or
+  /// skipped.
   private long count;
 
   private long position;
 
-  /// The present piece ends with the first item that reaches this position. So the number of pieces
-  /// follows from the length of all items.
+  /// The position at which the current piece ends: its last item is the first one that reaches this
+  /// position. The number of pieces therefore follows from the total length of the items.
   private long pieceEnd;
 
-  /// The position of the end mark, once it is measured; -1 before.
+  /// The position of the image's end marker; -1 until the image has been measured.
   private long measuredEnd = -1;
 
+  /// Creates an image of the store that an engine snapshot contains.
+  ///
   /// @param raise maps the store's revisions to those of the image. The image leaves out the
   ///   versions that are compacted according to the new revisions
   public StoreImage(Engine.Snapshot snapshot, UnaryOperator<Meta.Revisions> raise) {
@@ -103,12 +107,13 @@ public final class StoreImage extends EngineImage {
     return head.at();
   }
 
-  /// Takes a step to measure the image, before its first piece is read. It reads no value from its
-  /// file, and no change at all if the store knows their sum. Must not be called on the loop.
+  /// Does one step of measuring the image's length, before its first piece is read. The step reads
+  /// no value from a value file, and no change at all if the store knows the total size of the
+  /// changes. Must not be called on the loop.
   ///
   /// @param stepBytes about how much of the image the step skips
   /// @param pieceBytes the argument of each later call of [#next]
-  /// @return null if further steps are needed
+  /// @return the length, or null if further steps are needed
   synchronized @Nullable Length measure(long stepBytes, int pieceBytes) {
     if (isClosed()) {
       return null;
@@ -156,7 +161,8 @@ public final class StoreImage extends EngineImage {
     }
   }
 
-  /// A piece is empty if an earlier item has already passed its end.
+  /// Returns the next piece of the image. A piece is empty if an item of an earlier piece already
+  /// extends past this piece's end.
   @Override
   public synchronized @Nullable Bytes next(int bytes) {
     if (chain.hasEnded() || isClosed()) {
@@ -181,7 +187,7 @@ public final class StoreImage extends EngineImage {
     return chain.end(out, !hasMore);
   }
 
-  /// @return false if no change is left
+  /// Writes the next change of the image to `out`, and returns false if no change is left.
   private boolean addChange(WireWriter out) {
     if (!content.next(live)) {
       return false;
@@ -210,7 +216,7 @@ public final class StoreImage extends EngineImage {
       auth = AuthRecords.RECORDS.scan(view);
     }
 
-    /// @return false if no record is left
+    /// Writes the next record to `out`, and returns false if no record is left.
     boolean writeNext(WireWriter out) {
       if (leases.next()) {
         var lease = leases.value();

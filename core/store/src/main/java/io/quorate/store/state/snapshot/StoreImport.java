@@ -23,7 +23,7 @@ import java.util.List;
 public final class StoreImport {
   private static final long BATCH_BYTES = 1 << 20;
 
-  /// Receives the data.
+  /// Receives the leases and the changes of keys that are imported.
   public interface Sink {
     Sink NONE =
         new Sink() {
@@ -36,14 +36,14 @@ public final class StoreImport {
 
     void lease(long id, long ttlSeconds);
 
-    /// Receives the changes in order.
+    /// Receives one change of a key. The changes arrive in the order of their revisions.
     void change(Version version, Bytes key, Bytes value);
   }
 
-  /// The users and roles.
+  /// The users and roles that are imported from etcd.
   ///
   /// @param isEnabled whether authentication is on
-  /// @param revision etcd's count of their changes
+  /// @param revision etcd's count of the changes to users and roles
   public record Users(boolean isEnabled, long revision, List<User> users, List<Role> roles) {}
 
   private final Engine engine;
@@ -86,7 +86,7 @@ public final class StoreImport {
     changes = new Memtable();
   }
 
-  /// Makes the state durable.
+  /// Completes the import, and makes the imported state durable.
   ///
   /// @param checksum identifies the imported file
   /// @param revisions the revisions of the new store

@@ -50,7 +50,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   private @Nullable Engine engine;
   private final ImageReader pieces = new ImageReader(this);
 
-  /// Reads all pieces if the image is a bulk image; otherwise null.
+  /// The reader of all pieces if the image is a [BulkImage]; otherwise null.
   private @Nullable BulkReader bulk;
 
   private final SpanCopy.Reader spans = new SpanCopy.Reader();
@@ -76,7 +76,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     return directory;
   }
 
-  /// The pieces received so far.
+  /// Returns the reader that tracks the pieces received so far.
   ImageReader pieces() {
     return pieces;
   }
@@ -236,7 +236,8 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     finish(head, revisions, batch);
   }
 
-  /// Renewals after the snapshot are lost, so each lease gets its full TTL.
+  /// Gives each restored lease its full TTL again, because the renewals after the snapshot are
+  /// lost.
   private void restartLeases() {
     Lease.RECORDS.forEach(
         engine(),
@@ -266,7 +267,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     return bulk != null;
   }
 
-  /// The spans that the image has brought.
+  /// The spans (counts of live keys) that arrived with the image.
   public SpanCopy.Reader spans() {
     return spans;
   }

@@ -26,15 +26,16 @@ public final class StoreSnapshot {
 
   private static final int PIECE = 64 << 10;
 
-  /// How many bytes one task measures. The limit keeps other reads from waiting long.
+  /// How many bytes of the image one task skips while it measures the file's size. The limit keeps
+  /// other reads from waiting long.
   private static final long MEASURED_TOGETHER = 4 << 20;
 
   /// The number of chunks that one task reads. At most twice as many are held in memory.
   private static final int READ_TOGETHER = 8;
 
-  /// A chunk of the file.
+  /// A chunk of the snapshot file.
   ///
-  /// @param remaining bytes after it, without the trailer
+  /// @param remaining the number of bytes after this chunk, without the trailer
   /// @param last whether this is the trailer
   public record Chunk(Bytes bytes, long remaining, boolean last) {}
 
@@ -50,7 +51,8 @@ public final class StoreSnapshot {
   private long sent;
   private @Nullable Bytes at;
 
-  /// What follows [#at]: the beginning of the file, or the piece whose length is being written.
+  /// The bytes to send after those in [#at]: the beginning of the file, or the piece whose length
+  /// is being written.
   private @Nullable Bytes following;
 
   private boolean reading;
@@ -78,8 +80,8 @@ public final class StoreSnapshot {
     return image.head().groups();
   }
 
-  /// Measures the size of the file. Has to be called first. The callback is not called if the
-  /// snapshot is closed meanwhile.
+  /// Measures the size of the file, and then runs `then`. This method has to be called before any
+  /// chunk is read. The callback is not called if the snapshot is closed meanwhile.
   public void measure(Runnable then) {
     onReader(
         this::measureSome,
@@ -116,7 +118,7 @@ public final class StoreSnapshot {
         });
   }
 
-  /// @return whether the size is complete
+  /// Measures the next part of the image, and returns whether the size of the file is now known.
   private boolean measureSome() {
     var length = image.measure(MEASURED_TOGETHER, PIECE);
     if (length != null) {
@@ -131,8 +133,8 @@ public final class StoreSnapshot {
     return size;
   }
 
-  /// Passes the next chunk back on the loop, within this call if it was read ahead. Must not be
-  /// called after the trailer.
+  /// Passes the next chunk to `then` on the loop, and does so within this call if the chunk was
+  /// read ahead. Must not be called after the trailer has been delivered.
   public void next(Consumer<Chunk> then) {
     waiting = then;
     deliver();
@@ -180,9 +182,9 @@ public final class StoreSnapshot {
     return new Chunk(bytes, size - sent, false);
   }
 
-  /// The next bytes of the file: at least one.
+  /// Returns the next bytes of the file, at least one.
   ///
-  /// @param left the number of bytes that are missing
+  /// @param left the number of bytes that the file still lacks
   private Bytes source(long left) {
     if (at != null && !at.isEmpty()) {
       return at;
@@ -204,7 +206,7 @@ public final class StoreSnapshot {
     return length.toBytes();
   }
 
-  /// Releases the state. The callback of a pending read is not called.
+  /// Releases the image of the store. The callback of a pending read is not called.
   public void close() {
     closed = true;
     ready.clear();

@@ -5,9 +5,9 @@
 ///
 /// A snapshot file is an image in the [ImageFormat] with a header, padding and a SHA-256. The state
 /// is fixed when the client's call arrives. The size of the file follows from a sum that the store
-/// keeps. During a purge or a large delete, a pass over the versions has to measure it. The state
-/// is then read once, and sent in parts as fast as the client reads. `quorate snapshot restore`
-/// turns the file into the data directory of a member of a new cluster: see
+/// keeps. During a purge or a large delete, a pass over the versions has to measure the size
+/// instead. The state is then read once, and sent in parts as fast as the client reads. `quorate
+/// snapshot restore` turns the file into the data directory of a member of a new cluster: see
 /// `docs/decisions/0004-a-restored-cluster-is-a-new-one.md`. `quorate group restore` cuts it into
 /// commands instead, with [PartWriter].
 @NullMarked

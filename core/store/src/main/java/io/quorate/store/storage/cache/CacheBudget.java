@@ -2,8 +2,8 @@ package io.quorate.store.storage.cache;
 
 import java.util.LinkedHashMap;
 
-/// One limit for the caches of many groups. Above it, the caches of the least recently used groups
-/// are emptied.
+/// One limit for the caches of many groups. When the limit is exceeded, the caches of the least
+/// recently used groups are emptied.
 public final class CacheBudget {
   private final long capacityBytes;
 

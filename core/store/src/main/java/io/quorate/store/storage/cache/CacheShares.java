@@ -7,10 +7,10 @@ import java.util.Set;
 /// Divides the memory for large caches among those groups of a node that need it. The name of a
 /// group gives it no lasting priority.
 ///
-/// A group begins with small caches, which count towards the [CacheBudget]. Once its versions do
-/// not fit into them, it gets an equal share of the memory for large caches. At that moment, any
-/// group for which small caches suffice gives its share back. The group `default` begins with all
-/// the memory for large caches.
+/// A group begins with small caches, which count towards the [CacheBudget]. Once its live versions
+/// no longer fit into them, the group gets an equal share of the memory for large caches. At that
+/// moment, any group for which small caches suffice gives its share back. The group `default`
+/// begins with all the memory for large caches.
 public final class CacheShares {
   /// The capacities of a group's caches.
   public record Size(long versionBytes, long valueBytes) {}
@@ -28,8 +28,8 @@ public final class CacheShares {
     return large.contains(cache);
   }
 
-  /// Handles a cache that has evicted versions for lack of space. It gets a share only if that is
-  /// large enough to be worth reloading the cache.
+  /// Handles a cache that has evicted versions for lack of space. The cache gets a share of the
+  /// memory for large caches only if the share is large enough to justify reloading the cache.
   void onOverflow(LiveKeyCache cache) {
     for (var other : List.copyOf(large)) {
       if (!other.equals(cache) && other.fitsEasilyInto(small)) {

@@ -23,13 +23,13 @@ public final class LiveKeyCache {
 
   /// Which keys have their live version in the cache.
   private enum Extent {
-    /// Some keys. Loading the others has not started.
+    /// The cache holds only some keys, and loading the rest has not started.
     UNKNOWN,
-    /// Some keys. The others are being loaded.
+    /// The cache holds only some keys, and the rest are being loaded.
     LOADING,
-    /// All keys, so a key that is not here does not exist.
+    /// The cache holds all keys, so a key that is not in the cache does not exist.
     ALL,
-    /// Some keys, because there is not enough space for all.
+    /// The cache holds only some keys, because there is not enough space for all.
     SOME
   }
 
@@ -49,6 +49,8 @@ public final class LiveKeyCache {
     this(versionBytes, valueBytes, null);
   }
 
+  /// Creates a cache that may share a limit with the caches of other groups.
+  ///
   /// @param versionBytes capacity for live versions
   /// @param valueBytes capacity for values
   /// @param budget the limit that it shares with the caches of other groups, if any
@@ -59,7 +61,8 @@ public final class LiveKeyCache {
     this.values = new ValueCache(valueBytes);
   }
 
-  /// The live version of a key, or a delete if it does not exist; null if unknown.
+  /// Returns the live version of a key, or a delete if the key does not exist; null if the cache
+  /// does not know the key.
   public @Nullable Version version(Bytes key) {
     var version = versions.get(key);
     return version == null && extent == Extent.ALL && VersionCache.canHold(key) ? NONE : version;
@@ -84,7 +87,7 @@ public final class LiveKeyCache {
     onUse();
   }
 
-  /// A memtable was flushed.
+  /// Updates the cache with the changes of a memtable that was flushed.
   ///
   /// @param newest the last change of each key
   public void onFlush(SortedMap<Bytes, Change> newest) {
@@ -106,12 +109,12 @@ public final class LiveKeyCache {
     onUse();
   }
 
-  /// A read of this key from the engine starts.
+  /// Records that a read of this key from the engine is starting.
   public void onFetchStart(Bytes key) {
     fetching.add(key);
   }
 
-  /// A read from the engine has finished.
+  /// Caches the result of a read from the engine, unless the key was flushed during the read.
   ///
   /// @param version the live version; null if the key does not exist
   /// @param keyValue the encoded `mvccpb.KeyValue`; null if it was not read
@@ -133,12 +136,12 @@ public final class LiveKeyCache {
     }
   }
 
-  // The limits of all groups
+  // The methods below handle the memory limits that this cache shares with other groups.
 
   /// Lets this cache grow and shrink with its need, by sharing memory with other groups, until
   /// [#close].
   ///
-  /// @param beginsLarge whether it gets a share at once
+  /// @param beginsLarge whether the cache gets a share at once
   public void takePartIn(CacheShares all, boolean beginsLarge) {
     shares = all;
     if (beginsLarge) {
@@ -146,7 +149,7 @@ public final class LiveKeyCache {
     }
   }
 
-  /// Gives its share to the other groups. The cache can still be used.
+  /// Gives this cache's share of the memory back to the other groups. The cache can still be used.
   public void close() {
     if (shares != null) {
       shares.remove(this);
@@ -154,7 +157,8 @@ public final class LiveKeyCache {
     }
   }
 
-  /// Reports the size to the shared limits.
+  /// Reports this cache's size, and whether it has overflowed, to the limits that it shares with
+  /// other groups.
   void onUse() {
     if (hasOverflowed && shares != null) {
       hasOverflowed = false;
@@ -165,7 +169,8 @@ public final class LiveKeyCache {
     }
   }
 
-  /// Whether the cache has all versions, and would fit into another size with room to grow.
+  /// Whether the cache holds all live versions, and would fit into the capacity `other` with room
+  /// to grow.
   boolean fitsEasilyInto(CacheShares.Size other) {
     return extent == Extent.ALL
         && versions.recordBytes() <= other.versionBytes() / 2
@@ -183,22 +188,22 @@ public final class LiveKeyCache {
     }
   }
 
-  /// The estimated heap use.
+  /// The estimated heap use of this cache, in bytes.
   long bytes() {
     return versions.bytes() + values.bytes();
   }
 
-  /// Frees all memory. The keys are not loaded again, because loading them would in turn evict
-  /// another group's cache.
+  /// Empties the cache to free its memory. The keys are not loaded again, because loading them
+  /// would in turn evict another group's cache.
   void evictAll() {
     versions.clear();
     values.clear();
     extent = Extent.SOME;
   }
 
-  // Loading all live versions
+  // The methods below serve the background job that loads all live versions into the cache.
 
-  /// Whether loading can add anything.
+  /// Whether loading the live versions from the engine could add anything to the cache.
   boolean needsLoading() {
     return extent == Extent.UNKNOWN;
   }
@@ -207,7 +212,7 @@ public final class LiveKeyCache {
     extent = Extent.LOADING;
   }
 
-  /// Whether loading should continue.
+  /// Whether the loading of live versions into the cache should continue.
   boolean isLoading() {
     return extent == Extent.LOADING;
   }
@@ -220,7 +225,7 @@ public final class LiveKeyCache {
     }
   }
 
-  /// All keys were read.
+  /// Records that the loader has read all keys from the engine.
   void onLoadEnd() {
     if (isLoading()) {
       extent = Extent.ALL;

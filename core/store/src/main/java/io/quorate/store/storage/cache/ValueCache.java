@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// performance", 1994): a key enters the small *recent* segment, and moves to the *frequent* one
 /// when it is read again. So reading a million keys once evicts no frequently read key.
 final class ValueCache {
-  /// Estimated heap use of an entry in addition to its bytes, rounded up.
+  /// The estimated heap use of a cache entry in addition to its bytes, rounded up.
   private static final int OVERHEAD = 200;
 
-  /// Larger values are not cached, because one would evict too many others.
+  /// The maximum size of a cached value. Larger values are not cached, because each would evict too
+  /// many other values.
   private static final int MAX_RECORD = 1 << 16;
 
   /// The recent segment gets this fraction of the capacity: one sixteenth.
@@ -27,7 +28,7 @@ final class ValueCache {
     }
   }
 
-  /// Entries in the order of their eviction.
+  /// A segment of the cache, which keeps its entries in the order of their eviction.
   private static final class Segment {
     final LinkedHashMap<Bytes, Entry> entries;
     private final long capacityBytes;
@@ -78,9 +79,10 @@ final class ValueCache {
         : null;
   }
 
-  /// A key is read. If it is in the recent segment, it moves to the frequent one.
+  /// Records that a key is read. If the key is in the recent segment, it moves to the frequent
+  /// segment.
   ///
-  /// @return whether it was cached
+  /// @return whether the key's value was cached
   boolean onRead(Bytes key) {
     var entry = recent.remove(key);
     if (entry != null) {
@@ -97,7 +99,7 @@ final class ValueCache {
     }
   }
 
-  /// A key has changed. Replaces its value if it is cached.
+  /// Handles a change of a key, by replacing its value if the key is cached.
   ///
   /// Watchers may need the previous value at each change, so a key that changes often moves to the
   /// frequent segment. A key counts as changing often if that segment could hold one value of this
@@ -116,7 +118,7 @@ final class ValueCache {
     }
   }
 
-  /// The estimated heap use.
+  /// The estimated heap use of both segments, in bytes.
   long bytes() {
     return recent.bytes + frequent.bytes;
   }

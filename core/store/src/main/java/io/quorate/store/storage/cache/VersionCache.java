@@ -17,20 +17,22 @@ final class VersionCache {
 
   private static final int MAX_PAGE = 4 * SHARE;
 
-  /// Longer keys are not cached, so that each record fits into a page's share. They are rare, and
-  /// reading one always goes to the engine.
+  /// The maximum length of a cached key, which ensures that each record fits into a page of average
+  /// capacity. Longer keys are rare, and reading one always goes to the engine.
   private static final int MAX_KEY = SHARE / 2;
 
   private final long capacityBytes;
 
-  /// The pages. Until the first key is added there is only one empty page, because a node may have
-  /// many groups without keys.
+  /// The pages of the cache. Until the first key is added there is only one empty page, because a
+  /// node may have many groups without keys.
   private byte[][] pages = {VersionPage.EMPTY};
 
   private final WireWriter record = new WireWriter();
   private long taken;
 
-  /// @param capacityBytes slightly exceeded if keys are distributed unevenly
+  /// Creates an empty cache.
+  ///
+  /// @param capacityBytes the capacity, which is slightly exceeded if keys are distributed unevenly
   VersionCache(long capacityBytes) {
     this.capacityBytes = capacityBytes;
   }
@@ -85,7 +87,7 @@ final class VersionCache {
     return needed <= pages[number].length;
   }
 
-  /// Grows a page to this size, or as far as the capacity allows.
+  /// Grows a page to at least `needed` bytes, or as far as the cache's capacity allows.
   private byte[] withRoom(byte[] page, int needed) {
     if (needed <= page.length) {
       return page;
@@ -108,12 +110,12 @@ final class VersionCache {
     }
   }
 
-  /// The estimated heap use.
+  /// The estimated heap use of the pages and their table, in bytes.
   long bytes() {
     return taken == 0 ? 0 : taken + (long) Integer.BYTES * pages.length;
   }
 
-  /// The size of the pages, without their table.
+  /// The total size of the pages, without the array that refers to them.
   long recordBytes() {
     return taken;
   }

@@ -18,19 +18,21 @@ import org.jspecify.annotations.Nullable;
 /// Runs when the store is opened, and again after the cache was cleared. Stops if there is not
 /// enough space.
 public final class VersionCacheLoader extends BackgroundJob {
-  /// Keys per step, including deleted ones. Steps are short so that other reads do not wait long.
+  /// The maximum number of keys, including deleted ones, that one step of loading reads. Steps are
+  /// short so that other reads do not wait long.
   private static final int STEP = 1000;
 
-  /// A step also ends after this many bytes of keys, because a key may be as long as a request.
+  /// A step of loading also ends after this many bytes of keys, because a key may be as long as a
+  /// request.
   private static final long STEP_BYTES = 1 << 20;
 
   /// Loading is postponed by this many ticks after an image is installed. A replica usually catches
   /// up with its group in that time.
   private static final int POSTPONED_TICKS = 5;
 
-  /// The result of a step.
+  /// The result of one step of loading.
   ///
-  /// @param next the start of the next step; null after the last one
+  /// @param next the key at which the next step starts; null after the last step
   private record Step(List<Found> live, @Nullable Bytes next) {}
 
   private final SharedEngine engine;
@@ -49,7 +51,8 @@ public final class VersionCacheLoader extends BackgroundJob {
     ticksToWait = POSTPONED_TICKS;
   }
 
-  /// Is called about once a second.
+  /// Counts down the delay of a postponed load, and starts loading when it is over. This is called
+  /// about once a second.
   public void tick() {
     if (ticksToWait > 0 && --ticksToWait == 0) {
       startIfNeeded();

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The layout of a page of the [VersionCache]. A page is a plain array, which saves an object.
 ///
-/// It starts with the number of its records and their total length. A header for each record
+/// A page starts with the number of its records and their total length. A header for each record
 /// follows, oldest first. The records fill the page from its end, in the same order and without
 /// gaps. Each is a key and its version. A search thus reads only the headers and one record. That
 /// matters in a large cache, where each further CPU cache line that is read would be a cache miss.
 final class VersionPage {
-  /// A header has a part of the key's hash, the length of the key and the length of the record. The
-  /// hash part avoids most comparisons with other keys.
+  /// The size of a record's header. A header holds a part of the key's hash, the length of the key
+  /// and the length of the record. The part of the hash avoids most comparisons with other keys.
   private static final int HEADER = Integer.BYTES;
 
   private static final int LENGTH_BITS = 11;
@@ -24,7 +24,7 @@ final class VersionPage {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
-  /// The initial state of all pages; never written to.
+  /// The empty page with which all pages begin. It is shared, and never written to.
   static final byte[] EMPTY = new byte[HEADER];
 
   private VersionPage() {}
@@ -49,7 +49,8 @@ final class VersionPage {
     return (int) INT.get(page, headerAt(index));
   }
 
-  /// A header without the length of its record.
+  /// Returns the bits of a record's header that identify its key: the hash and the key's length,
+  /// without the record's length.
   private static int mark(int hash, int keyLength) {
     return (hash << (2 * LENGTH_BITS)) | (keyLength << LENGTH_BITS);
   }
@@ -84,7 +85,8 @@ final class VersionPage {
     return MISSING;
   }
 
-  /// The encoded version of a key, which is valid until the page changes; null if it has none.
+  /// Returns the encoded version of a key, or null if the page does not hold the key. The result is
+  /// valid only until the page changes.
   static @Nullable Bytes get(byte[] page, int hash, Bytes key) {
     int index = find(page, hash, key);
     return index == MISSING
@@ -98,7 +100,7 @@ final class VersionPage {
     return headerAt(count(page) + 1) + recordBytes(page) + recordLength;
   }
 
-  /// A longer page with the same records.
+  /// Returns a longer copy of a page, with the same records.
   static byte[] grown(byte[] page, int length) {
     var grown = new byte[length];
     int bytes = recordBytes(page);

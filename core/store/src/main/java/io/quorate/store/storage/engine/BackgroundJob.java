@@ -9,7 +9,7 @@ public abstract class BackgroundJob {
   /// Whether there is work to do. This is asked often, so it must be cheap.
   protected abstract boolean isNeeded();
 
-  /// Takes the first step. The last one calls [#end].
+  /// Takes the first step of the job. The job's last step must call [#end].
   protected abstract void begin();
 
   public final void startIfNeeded() {
@@ -25,7 +25,8 @@ public abstract class BackgroundJob {
     startIfNeeded();
   }
 
-  /// The state is about to be replaced or closed, so the job should take no further step.
+  /// Tells the job to take no further step, because the store's state is about to be replaced or
+  /// closed.
   public void stop() {
     isStopped = true;
   }

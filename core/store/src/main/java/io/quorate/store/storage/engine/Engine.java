@@ -7,24 +7,25 @@ import org.jspecify.annotations.Nullable;
 
 /// An ordered key-value storage engine: a port, implemented by RocksDB in production.
 ///
-/// It needs no write-ahead log, because the node's journal is one: after a crash it is back in the
-/// state of the last [#sync], or a later one. Keys are ordered as unsigned bytes, in three separate
-/// families.
+/// The engine needs no write-ahead log, because the node's journal serves as one. After a crash,
+/// the engine is back in the state of the last [#sync], or a later one. Keys are ordered as
+/// unsigned bytes, in three separate families.
 ///
 /// One thread at a time may write and sync; any thread may read meanwhile. Storage errors are
 /// thrown as [EngineException] and stop the node.
 public interface Engine extends EngineView, AutoCloseable {
   /// The key spaces. Each is ordered on its own.
   enum Family {
-    /// Every change, by revision: written in ascending order, mostly read by revision.
+    /// The family that holds every change, keyed by revision. It is written in ascending order, and
+    /// mostly read by revision.
     REV,
-    /// The versions of every key, by key.
+    /// The family that indexes the versions of every key, by key.
     IDX,
-    /// Metadata, leases, alarms and nodes.
+    /// The family that holds metadata, leases, alarms and nodes.
     META
   }
 
-  /// Estimates in bytes.
+  /// Estimates of the engine's disk use, in bytes.
   ///
   /// @param held the size of obsolete files that are kept until a read ends
   /// @param live the size of the data that are not known to be obsolete
@@ -52,8 +53,8 @@ public interface Engine extends EngineView, AutoCloseable {
   /// A view of the current state, fixed until it is closed.
   Snapshot snapshot();
 
-  /// Makes the current state durable, and keeps the engine's own files with that state. Only the
-  /// thread that writes may call it.
+  /// Makes the current state durable, and keeps the engine's own files with that state so that they
+  /// can be copied. Only the writing thread may call this method.
   ///
   /// @return null if the engine has no files of its own, or cannot keep them
   default @Nullable Export export() {
@@ -90,7 +91,7 @@ public interface Engine extends EngineView, AutoCloseable {
   /// Starts to rewrite data of earlier formats, which may grow. A following [#defragment] waits for
   /// that.
   ///
-  /// @param maxBytes it ends early if [#bytesOnDisk()] reaches this
+  /// @param maxBytes the conversion ends early if [#bytesOnDisk()] reaches this size
   default void convert(long maxBytes) {}
 
   /// Whether [#tidy] has work. Any thread may ask.
@@ -102,7 +103,7 @@ public interface Engine extends EngineView, AutoCloseable {
   /// own has nothing to do.
   default void tidy() {}
 
-  /// Files for data that the engine itself should not hold.
+  /// Returns the folder of files for data that the engine itself should not hold.
   Folder folder();
 
   /// Disk space in use, in bytes.
@@ -121,12 +122,13 @@ public interface Engine extends EngineView, AutoCloseable {
     return bytes;
   }
 
-  /// At most this much of [#bytesOnDisk()] is still in write buffers.
+  /// Returns an upper bound on the part of [#bytesOnDisk()] that is still in write buffers.
   default long bytesUnflushed() {
     return 0;
   }
 
-  /// [#bytesOnDisk()] with what the engine knows about its dead space. This may read the disk.
+  /// Returns [#bytesOnDisk()] together with what the engine knows about its dead space. This may
+  /// read the disk.
   default DiskUse diskUse() {
     long bytes = bytesOnDisk();
     return new DiskUse(bytes, 0, bytes);
@@ -137,27 +139,31 @@ public interface Engine extends EngineView, AutoCloseable {
   @Override
   void close();
 
-  /// Adds entries as sorted files. Any of them may be durable at any time, even before earlier
-  /// batches are. Only the thread that writes to the engine may use it.
+  /// Adds entries to the engine as sorted files. Any of the entries may become durable at any time,
+  /// even before earlier batches do. Only the thread that writes to the engine may use a loader.
   interface Loader extends AutoCloseable {
-    /// @param key greater than all earlier ones, and not in the engine
+    /// Adds an entry to the load.
+    ///
+    /// @param key must be greater than all earlier keys of this loader, and must not be in the
+    ///   engine
     void add(Bytes key, Bytes value);
 
-    /// Makes all entries visible and durable.
+    /// Ends the load, and makes all its entries visible and durable.
     void finish();
 
-    /// Drops the entries that are not in the engine yet.
+    /// Closes the loader, and drops the entries that are not in the engine yet.
     @Override
     void close();
   }
 
   /// The engine's own files at one moment, without the files of its [Folder]. Another engine takes
-  /// them through [Engines#replaceFiles]. Any one thread at a time may use it.
+  /// them through [Engines#replaceFiles]. Any thread may use an export, but only one at a time.
   interface Export extends AutoCloseable {
-    /// The next bytes of a file.
+    /// The next bytes of one of the exported files.
     record Part(String name, Bytes bytes) {}
 
-    /// Reads at most this many bytes of the files, in the order of their names.
+    /// Reads the next part of the exported files, of at most `bytes` bytes. The files come in the
+    /// order of their names.
     ///
     /// @return null after the last file
     /// @throws EngineException if the file is damaged

@@ -45,8 +45,8 @@ public interface EngineView {
       return value().length();
     }
 
-    /// At least the first bytes of the value. Their checksum is verified only if they are the whole
-    /// value.
+    /// Returns at least the first `bytes` bytes of the current value. Their checksum is verified
+    /// only if they are the whole value.
     default Bytes valueHead(int bytes) {
       return value();
     }

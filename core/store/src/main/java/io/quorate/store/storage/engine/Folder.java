@@ -4,7 +4,7 @@ import io.quorate.base.Bytes;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Append-only files that belong to an [Engine], and are deleted with it: a port.
+/// The port for append-only files that belong to an [Engine], and are deleted with it.
 ///
 /// One thread at a time may change files; any thread may read meanwhile. Storage errors are thrown
 /// as [EngineException].
@@ -12,7 +12,7 @@ public interface Folder {
   /// The names of all files, in order.
   List<String> list();
 
-  /// Where a file is, for messages.
+  /// Returns the location of a file, for use in messages.
   String pathOf(String name);
 
   /// The length of a file that exists.
@@ -27,15 +27,16 @@ public interface Folder {
   /// Reads `count` bytes, and fewer only at the end of the file.
   Bytes read(String name, long position, int count);
 
-  /// Some bytes of a file: a head of this length, and then a body.
+  /// A range of bytes to read from a file: a head of `headLength` bytes, followed by a body.
   ///
-  /// @param body its bytes are overwritten by a read
+  /// @param body the buffer that a read overwrites with the body
   record Extent(String name, long position, int headLength, Bytes body) {
     public int count() {
       return headLength + body.length();
     }
 
-    /// Copies the body to its place.
+    /// Splits the bytes that were read for this extent, and copies the body into the extent's
+    /// buffer.
     ///
     /// @return the head; empty if the bytes are incomplete
     public Bytes fill(ByteBuffer bytes) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Engines on the heap, for tests and simulations. They behave like those in production.
 ///
-/// This object plays the disk: it outlives its engines and keeps the durable state of each. To
-/// simulate a crash, drop the engine and open its directory again. States are immutable, so
+/// This object stands in for the disk: it outlives its engines and keeps the durable state of each.
+/// To simulate a crash, drop the engine and open its directory again. States are immutable, so
 /// snapshots, syncs and restarts cost nothing.
 public final class HeapEngines implements Engines {
   /// Injects faults of the disk.
@@ -36,7 +36,7 @@ public final class HeapEngines implements Engines {
     /// Called before each change on the disk. If it throws, the change does not happen.
     void onWrite(String what);
 
-    /// Called before the data grow. If it throws, they do not.
+    /// Called before the stored data grow. If this method throws, the data do not grow.
     default void onGrowth(long bytes) {}
 
     /// Called before each read. If it throws, nothing is read.
@@ -120,7 +120,8 @@ public final class HeapEngines implements Engines {
     volatile @Nullable HeapEngine user;
     final HeapFolder folder;
 
-    /// The files of an export, until the engine is opened.
+    /// The files that were imported from another engine's export. They are kept until the engine is
+    /// opened.
     @Nullable HeapFolder imported;
 
     Slot(Medium medium) {
@@ -180,7 +181,7 @@ public final class HeapEngines implements Engines {
     return List.copyOf(slots.keySet());
   }
 
-  /// The size of all directories.
+  /// The total size in bytes of the engines and files in all directories.
   public synchronized long bytes() {
     long bytes = 0;
     for (var slot : slots.values()) {
@@ -217,7 +218,7 @@ public final class HeapEngines implements Engines {
     public void close() {}
   }
 
-  /// A cursor that asks the medium before each read.
+  /// A cursor that calls the [Medium] before each read, so that a fault can be injected.
   private record HeapCursor(Medium medium, EngineView.Cursor keys) implements EngineView.Cursor {
     @Override
     public boolean isValid() {

@@ -28,7 +28,7 @@ final class HeapExport implements Engine.Export {
     }
   }
 
-  /// The entries in such files.
+  /// Reads the keys and values back from the files of a [HeapExport].
   static Batch entriesOf(Folder files) {
     var entries = new Batch();
     for (var name : files.list()) {

@@ -29,7 +29,7 @@ final class HeapFolder implements Folder {
     return existing(name).length();
   }
 
-  /// Writes in two steps, so that a crash can tear the bytes.
+  /// Appends the bytes in two halves, so that a simulated crash can tear the write.
   @Override
   public synchronized void append(String name, long position, Bytes bytes) {
     int half = bytes.length() / 2;

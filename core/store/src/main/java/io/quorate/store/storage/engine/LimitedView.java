@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// Work is counted in steps of a cursor. The bytes of an entry count after it was read, so one
 /// entry of any size is always allowed.
 public final class LimitedView implements EngineView {
-  /// A lookup or a seek takes as long as this many steps.
+  /// The cost of a lookup or a seek, in steps of a cursor.
   private static final int LOOKUP_STEPS = 8;
 
-  /// Reading a value takes as long as this many steps. Values are read together, and each may need
+  /// The cost of reading a value, in steps of a cursor. Values are read together, and each may need
   /// a block of its own.
   private static final int VALUE_STEPS = 16;
 
-  /// Reading this many bytes takes as long as a step.
+  /// The number of bytes whose reading takes as long as one step of a cursor.
   private static final int STEP_BYTES = 512;
 
-  /// The limit is reached, or the read is abandoned.
+  /// Signals that a read has reached its limit of work, or was abandoned.
   public static final class ExceededException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -36,7 +36,7 @@ public final class LimitedView implements EngineView {
   private long pausesAt = Long.MIN_VALUE;
   private Runnable pause = () -> {};
 
-  /// A view without a limit, until [#allow] sets one.
+  /// Creates a view that has no limit until [#allow] sets one.
   public LimitedView(EngineView view) {
     this.view = view;
   }
@@ -55,7 +55,7 @@ public final class LimitedView implements EngineView {
     return limited;
   }
 
-  /// Allows this much work from now on, until the read is abandoned.
+  /// Allows `steps` steps of work from now on. The read ends earlier if `isAbandoned` becomes true.
   public void allow(long steps, BooleanSupplier isAbandoned) {
     this.isAbandoned = isAbandoned;
     stepsLeft = steps;
@@ -79,7 +79,7 @@ public final class LimitedView implements EngineView {
     }
   }
 
-  /// Counts work, which may also have been done without the engine.
+  /// Counts `steps` steps of work against the limit. The work need not have used the engine.
   public void take(long steps) {
     stepsLeft -= steps;
     if (stepsLeft < 0 || isAbandoned.getAsBoolean()) {

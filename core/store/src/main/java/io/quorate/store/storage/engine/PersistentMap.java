@@ -131,7 +131,8 @@ final class PersistentMap {
   private final class Walk implements EngineView.Cursor {
     private final @Nullable Bytes to;
 
-    /// The current node on top, followed by its ancestors that are still to come.
+    /// The stack of nodes to visit: the current node is on top, followed by those of its ancestors
+    /// that the cursor has not reached yet.
     private final ArrayDeque<Node> path = new ArrayDeque<>();
 
     Walk(@Nullable Bytes to) {

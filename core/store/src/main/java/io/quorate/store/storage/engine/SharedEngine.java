@@ -24,7 +24,7 @@ public final class SharedEngine {
   private boolean delete;
   private Runnable afterEachUse = () -> {};
 
-  /// The caller is the first user.
+  /// Wraps an open engine. The caller counts as its first user.
   ///
   /// @param engine the open engine in `directory`
   /// @param storage closes the engine in the end
@@ -48,7 +48,7 @@ public final class SharedEngine {
     users++;
   }
 
-  /// Drops a reference. The last one closes the engine.
+  /// Drops a reference to the engine. Dropping the last reference closes the engine.
   public void release() {
     users--;
     if (users == 0) {

@@ -10,7 +10,8 @@ public final class Tidier extends BackgroundJob {
   public Tidier(SharedEngine engine, Worker storage) {
     this.engine = engine;
     this.storage = storage;
-    // A write may cause work, and so may the end of a read.
+    // Both a write and the end of a read may give the engine work to tidy, so the job checks after
+    // each use.
     engine.afterEachUse(this::startIfNeeded);
   }
 

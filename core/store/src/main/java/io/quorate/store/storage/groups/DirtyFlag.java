@@ -9,7 +9,7 @@ final class DirtyFlag {
     isSet = true;
   }
 
-  /// @return whether the flag was set
+  /// Clears the flag, and returns whether it was set.
   boolean clear() {
     boolean wasSet = isSet;
     isSet = false;

@@ -7,15 +7,16 @@ import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineView;
 import java.util.List;
 
-/// Copies the entries of an engine to another one in steps, while the first one is being written.
-/// Only the thread that writes may use it.
+/// Copies the entries of a source engine to a target engine in steps, while the source is still
+/// being written. Only the writing thread may use it.
 final class EngineCopy {
   private static final List<Family> FAMILIES = List.of(Family.values());
 
   private final EngineView source;
   private final Engine target;
 
-  // The engines are equal in the families before this one, and in this one below the key `next`.
+  // These two fields track the progress of the copy. Source and target are equal in all families
+  // before the index `family`, and in that family for all keys below `next`.
   private int family;
   private Bytes next = Bytes.EMPTY;
 
@@ -23,7 +24,7 @@ final class EngineCopy {
   /// copies that many bytes in addition, so that the migration ends under any load.
   private long owedBytes;
 
-  /// @param target an empty engine
+  /// Begins a copy of `source` into `target`, which must be an empty engine.
   EngineCopy(EngineView source, Engine target) {
     this.source = source;
     this.target = target;
@@ -58,7 +59,7 @@ final class EngineCopy {
     return (long) change.key().length() + (value == null ? 0 : value.length());
   }
 
-  /// Copies about this many bytes, or the rest of a family.
+  /// Copies the next entries to the target: about `bytes` bytes, or the rest of the current family.
   void step(int bytes) {
     var batch = new Batch();
     long left = bytes + owedBytes;

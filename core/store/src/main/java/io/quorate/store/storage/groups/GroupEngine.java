@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The engine of one directory of a group. Its entries are in the shared engine until they are
-/// large, and then migrate to a separate one. Its value files stay where they are.
+/// large, and then migrate to a separate engine. Its value files stay where they are.
 final class GroupEngine implements Engine {
   /// The size of the entries is measured again each time the bytes written reach the size limit for
   /// a migration divided by this number.
@@ -34,29 +34,32 @@ final class GroupEngine implements Engine {
   private final DiskRoom disk;
   private final List<Location> inUse;
 
-  /// The engine that has the entries: `part` or a separate one.
+  /// The engine that currently holds the entries: either `part`, in the shared engine, or a
+  /// separate engine.
   private volatile Engine entries;
 
   private volatile @Nullable EngineCopy migration;
 
-  /// The size of the entries if they should migrate, or else 0.
+  /// The size of the entries if they are due to migrate to a separate engine; otherwise 0.
   private volatile long dueBytes;
 
   /// Whether a crash has left migrated entries in the shared engine.
   private volatile boolean hasRemains;
 
-  /// Whether a migration has found damaged entries. No further one starts, because it would find
-  /// them again.
+  /// Whether a migration has found damaged entries. If so, no further migration starts, because it
+  /// would find them again.
   private boolean isDamaged;
 
   private long measuredBytes;
   private long unmeasuredBytes;
 
-  /// The length of the long keys that were written since the engine was opened.
+  /// The total length of the long keys that were written since the engine was opened.
   private long longKeyBytes;
 
-  /// @param inUse the locations of the open engines. This engine's location is in it until it is
-  ///   closed
+  /// Creates the engine of one directory, and registers it as open.
+  ///
+  /// @param inUse the locations of the open engines. This engine's location stays in the list until
+  ///   the engine is closed
   GroupEngine(
       Location location,
       Part part,
@@ -90,7 +93,7 @@ final class GroupEngine implements Engine {
     return entries == part;
   }
 
-  // The migration
+  // The methods below migrate the entries from the shared engine to a separate engine.
 
   private void noteWhetherDue() {
     boolean isDue =
@@ -179,7 +182,7 @@ final class GroupEngine implements Engine {
 
   private void switchTo(Engine target) {
     target.sync();
-    migration = null; // once the marker may be durable, no failure may delete the target
+    migration = null; // once the marker may be durable, a failure must not delete the target engine
     part.mark(Location.SEPARATE);
     part.sync();
     entries = target;
@@ -195,9 +198,9 @@ final class GroupEngine implements Engine {
     hasRemains = false;
   }
 
-  /// Durably removes the entries of a part. It leaves a feature level in their place, which earlier
-  /// versions refuse. Otherwise an earlier version would see an empty store, and delete its value
-  /// files.
+  /// Durably removes a directory's entries from the shared engine. In their place it leaves a
+  /// feature level that earlier versions refuse. Without it, an earlier version would see an empty
+  /// store, and delete the store's value files.
   static void vacate(Part part) {
     var level = new Batch();
     Meta.putFeatureLevel(level, FeatureLevel.SEPARATE_ENGINES.number());
@@ -218,7 +221,7 @@ final class GroupEngine implements Engine {
     }
   }
 
-  // Reads
+  // The methods below read entries, and may run on other threads during a migration.
 
   /// Runs a read. A read on another thread may overlap with the end of the migration, and miss the
   /// entries that are then removed from the shared engine. Such a read is repeated in the separate
@@ -264,7 +267,7 @@ final class GroupEngine implements Engine {
     return this.<@Nullable Bytes>read(from -> from.durable(key), _ -> {});
   }
 
-  // The other methods of an engine
+  // The methods below implement the rest of the `Engine` interface.
 
   @Override
   public void write(Batch batch) {
@@ -274,8 +277,8 @@ final class GroupEngine implements Engine {
     }
   }
 
-  /// No migration can be running: only the receiver of an image loads entries, and it does no
-  /// tidying meanwhile.
+  /// Begins a bulk load of entries. No migration can be running then, because only the receiver of
+  /// an image loads entries, and it does no tidying meanwhile.
   @Override
   public Loader load(Family family) {
     require(migration == null, "entries are loaded into %s while it migrates", location);
@@ -308,7 +311,8 @@ final class GroupEngine implements Engine {
     return part.folder();
   }
 
-  /// Leaves out the second copy of a migration, which must not count against a quota.
+  /// Returns the disk space of the entries. The second copy that a migration makes is left out,
+  /// because it must not count against a quota.
   @Override
   public long bytesOnDisk() {
     return entries.bytesOnDisk();

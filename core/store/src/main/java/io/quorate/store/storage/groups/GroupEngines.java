@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The storage engines of a node's groups, except for `default`: see
 /// [io.quorate.store.storage.groups].
 ///
-/// Thread-safe as far as an [Engine] is.
+/// This class is thread-safe to the same extent as an [Engine].
 public final class GroupEngines {
   /// The limits for migrating a group from the shared engine to a separate engine of its own.
   ///
@@ -28,7 +28,8 @@ public final class GroupEngines {
   public record Limits(long largeBytes, int stepBytes, int maxSeparate) {
     public static final Limits DEFAULT = new Limits(64 << 20, 2 << 20, 8);
 
-    /// For work on the data of a node that is not running.
+    /// Limits under which no group migrates. They are for work on the data of a node that is not
+    /// running.
     static final Limits NO_MIGRATION = new Limits(Long.MAX_VALUE, 0, 0);
   }
 
@@ -54,6 +55,8 @@ public final class GroupEngines {
     this(engines, Limits.NO_MIGRATION, _ -> {});
   }
 
+  /// Creates an instance that migrates large groups to separate engines, according to `limits`.
+  ///
   /// @param engines creates the shared engine at its first use. That engine stays open until the
   ///   owner of `engines` closes it, so it can reclaim space even after the last group is deleted
   /// @param log takes a line about a migration, on any thread
@@ -73,7 +76,7 @@ public final class GroupEngines {
     return reading;
   }
 
-  /// False if [#toRead] has found no shared engine.
+  /// Whether the shared engine exists. The result is false only if [#toRead] has found none.
   public boolean exists() {
     return exists;
   }
@@ -99,12 +102,14 @@ public final class GroupEngines {
     return of(group, DiskRoom.UNLIMITED);
   }
 
-  /// @param disk a migration of the group waits until this disk has room
+  /// Returns the engines of one group.
+  ///
+  /// @param disk the group's disk. A migration of the group waits until it has room
   public Engines of(int group, DiskRoom disk) {
     return new OfGroup(group, disk);
   }
 
-  /// Deletes the remains of the groups with numbers from `from` to `to`, which is exclusive.
+  /// Deletes whatever is still stored of the groups with numbers from `from` to `to` (exclusive).
   public void deleteRemains(int from, int to) {
     var start = Location.prefixOf(from);
     var end = Location.prefixOf(to);
@@ -116,7 +121,8 @@ public final class GroupEngines {
   /// Deletes the remains of the groups with numbers from `from` to `to` (exclusive), and then
   /// removes their dead entries from the files of the shared engine.
   ///
-  /// @param done gets false if that fails, or if a reader still keeps one of their stores open
+  /// @param done receives false if the erasure fails, or if a reader still keeps one of their
+  ///   stores open
   public void erase(int from, int to, Consumer<Boolean> done) {
     var start = Location.prefixOf(from);
     var end = Location.prefixOf(to);
@@ -128,7 +134,7 @@ public final class GroupEngines {
     shared().erase(start, end, failure -> done.accept(failure.isEmpty()));
   }
 
-  /// The directories in a range of prefixes.
+  /// Returns the stored directories whose key prefixes lie between `from` and `to`.
   private List<Location> between(Bytes from, Bytes to) {
     var all = new ArrayList<Location>();
     try (var markers =
@@ -152,7 +158,7 @@ public final class GroupEngines {
     withEngines.forEach(location -> partAt(location).mark(Bytes.EMPTY));
     var files = PartFolder.between(shared.folder(), from, to);
     if (!files.isEmpty() || !withEngines.isEmpty()) {
-      shared.sync(); // no crash may bring back keys or markers without their files
+      shared.sync(); // a crash must not bring back keys or markers whose files are deleted
       files.forEach(shared.folder()::delete);
       withEngines.forEach(separate::delete);
     }
@@ -192,7 +198,7 @@ public final class GroupEngines {
         var entries = separate.open(location, Engines::open);
         return new GroupEngine(location, part, entries, separate, disk, inUse);
       } else if (marker != null && separate.exists(location)) {
-        separate.delete(location); // a crash has interrupted its migration
+        separate.delete(location); // a crash has interrupted the migration to this separate engine
       }
       return new GroupEngine(location, part, part, separate, disk, inUse);
     }

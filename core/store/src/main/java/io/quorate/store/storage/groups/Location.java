@@ -8,17 +8,18 @@ import io.quorate.store.storage.engine.EngineException;
 
 /// Where one directory of a group is stored.
 record Location(int group, String directory) {
-  /// The start of all markers. No group has number 0.
+  /// The common prefix of all directory markers in the shared engine. It is the prefix of group 0,
+  /// a number that no group has.
   static final Bytes MARKERS = prefixOf(0);
 
   /// The value of a marker if the directory's entries are in a separate engine. Otherwise the value
   /// is empty.
   static final Bytes SEPARATE = Bytes.of(new byte[] {1});
 
-  /// The start of the names of separate engines.
+  /// The prefix of the names of separate engines.
   static final String SEPARATE_NAMES = "group-";
 
-  /// The start of the keys of all directories of a group.
+  /// Returns the key prefix that all directories of a group have in the shared engine.
   static Bytes prefixOf(int group) {
     var out = new WireWriter(Integer.BYTES);
     out.u32(group);
@@ -34,7 +35,7 @@ record Location(int group, String directory) {
     }
   }
 
-  /// The start of its keys in the shared engine.
+  /// Returns the prefix of this directory's keys in the shared engine.
   Bytes prefix() {
     var out = new WireWriter(Integer.BYTES + 1 + directory.length());
     out.u32(group);
@@ -46,7 +47,7 @@ record Location(int group, String directory) {
     return MARKERS.concat(prefix());
   }
 
-  /// The directory of its separate engine.
+  /// Returns the name of the directory that holds the separate engine for this location.
   String separateName() {
     return SEPARATE_NAMES + group + "-" + directory;
   }

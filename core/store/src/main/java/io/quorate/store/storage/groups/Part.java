@@ -33,8 +33,8 @@ final class Part extends PartView implements Engine {
     }
   }
 
-  /// Writes the marker if it is missing. That happens at the first write, not when the part is
-  /// opened, because the loop opens a part and must not write.
+  /// Writes the directory's marker if it is missing. That happens at the first write, not when the
+  /// part is opened, because the loop opens a part and must not write.
   private void markIfNew() {
     if (!isMarked && shared.get(Family.META, location.marker()) == null) {
       mark(Bytes.EMPTY);
@@ -50,7 +50,7 @@ final class Part extends PartView implements Engine {
     shared.write(batch);
   }
 
-  /// Removes all entries of a family.
+  /// Removes this directory's entries in one family from the shared engine.
   void clear(Family family) {
     dirty.set();
     shared.removeRange(family, prefix, after(prefix));
@@ -115,7 +115,8 @@ final class Part extends PartView implements Engine {
     shared.defragment(prefix.concat(from), prefix.concat(to), done);
   }
 
-  /// The size of all directories of the group, which are also what [#defragment(Consumer)] covers.
+  /// Returns the disk space of all directories of the group. [#defragment(Consumer)] covers the
+  /// same directories.
   @Override
   public long bytesOnDisk() {
     var ofGroup = Location.prefixOf(location.group());

@@ -12,6 +12,8 @@ final class PartFolder implements Folder {
   private final String start;
   private final Runnable beforeCreation;
 
+  /// Creates the view of one directory's files in the shared folder.
+  ///
   /// @param beforeCreation runs before a file is created
   PartFolder(Folder shared, Bytes prefix, Runnable beforeCreation) {
     this.beforeCreation = beforeCreation;

@@ -18,7 +18,7 @@ final class SeparateEngines {
   private final GroupEngines.Limits limits;
   private final Consumer<String> log;
 
-  /// The directories on the disk, or null before the first use.
+  /// The names of the separate engines' directories on the disk; null until they are first needed.
   private @Nullable Set<String> names;
 
   private volatile boolean isMigrating;
@@ -34,6 +34,8 @@ final class SeparateEngines {
     return limits;
   }
 
+  /// Logs a line about the migration of a directory to its separate engine.
+  ///
   /// @param event what happens to the migration
   void log(Location location, String event) {
     log.accept(
@@ -107,7 +109,7 @@ final class SeparateEngines {
     return !isMigrating && !isFull;
   }
 
-  /// @return an empty engine
+  /// Records that a migration is running, and returns the empty engine that it will fill.
   Engine beginMigration(Location location) {
     isMigrating = true;
     return create(location);

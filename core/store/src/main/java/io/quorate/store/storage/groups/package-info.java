@@ -12,7 +12,8 @@
 ///
 /// **Migration**
 ///
-/// Each replica migrates by itself, in steps between its other writes. It never migrates back.
+/// Each replica migrates to a separate engine by itself, in steps between its other writes. It
+/// never migrates back.
 ///
 /// | step | after a crash |
 /// | --- | --- |

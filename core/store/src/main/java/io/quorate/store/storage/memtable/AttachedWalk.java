@@ -16,6 +16,8 @@ final class AttachedWalk extends Keys.AbstractWalk {
   private @Nullable Bytes belowKey;
   private @Nullable Change aboveChange;
 
+  /// Creates a walk that merges two sources of attached keys.
+  ///
   /// @param below attached keys in the engine
   /// @param above attached keys in the memtables, in key order
   AttachedWalk(Keys.Walk below, Iterator<Change> above, Memtables memtables) {

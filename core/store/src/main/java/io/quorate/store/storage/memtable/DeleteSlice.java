@@ -22,8 +22,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The next changes of the first pending delete in an engine, as a batch. The batch records the
-/// remaining keys, so the work continues after a crash, without the log.
+/// The next part of the changes that the first pending delete has to write to an engine, as a
+/// batch. The batch also records which keys remain, so the work continues after a crash without the
+/// log.
 ///
 /// Nothing else may be written to the engine between reading a slice and writing its batch.
 public final class DeleteSlice {
@@ -41,8 +42,11 @@ public final class DeleteSlice {
     this.engine = engine;
   }
 
+  /// Computes the next slice of the first pending delete.
+  ///
   /// @param state a state that has a pending delete
-  /// @param size a slice has at least one key, even if that exceeds the size
+  /// @param size the size limit of the slice. A slice has at least one key, even if that key
+  ///   exceeds the limit
   /// @param isCompacted whether a compaction has discarded the delete, and all changes before its
   ///   revision are purged. The slice then removes the deleted versions, and writes no history
   public static DeleteSlice of(StoreView state, DeleteRules.Slice size, boolean isCompacted) {
@@ -85,6 +89,8 @@ public final class DeleteSlice {
     }
   }
 
+  /// Adds the deletion of one key to the slice's batch.
+  ///
   /// @param isNewest false if a later put has moved the old version to the history
   private void add(Found old, Version delete, boolean isNewest) {
     var key = old.key();
@@ -132,17 +138,19 @@ public final class DeleteSlice {
     return batch;
   }
 
-  /// The changes of those keys that have no later change in the engine.
+  /// The slice's changes of those keys that have no later change in the engine.
   public SortedMap<Bytes, Change> newest() {
     return newest;
   }
 
-  /// The sum over its changes, minus the versions that it removes.
+  /// The count and size of the versions that the slice adds, minus those of the versions that it
+  /// removes.
   public VersionSum sum() {
     return sum;
   }
 
-  /// The number of its keys, if their delete has not counted them; otherwise 0.
+  /// The number of keys in the slice, if the delete command has not counted them already; otherwise
+  /// 0.
   public int uncountedKeys() {
     return uncountedKeys;
   }

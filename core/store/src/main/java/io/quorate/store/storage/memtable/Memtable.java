@@ -22,12 +22,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Applied changes that are not in the engine yet. They are flushed together, in one batch.
-/// Immutable once it is sealed.
+/// Applied changes that are not in the engine yet. They are flushed together, in one batch. A
+/// memtable is immutable once it is sealed.
 public final class Memtable {
   /// Estimated heap use of a change in addition to its bytes, rounded up.
   static final int CHANGE_OVERHEAD = 200;
 
+  /// The new value of a subject's record, with the codec that encodes it at the flush.
+  ///
   /// @param value null for a deleted record
   private record ChangedRecord<V>(Codec<V> codec, @Nullable V value) {
     @Nullable Bytes encoded() {
@@ -38,26 +40,26 @@ public final class Memtable {
   private final TreeMap<Bytes, Change> newest = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
 
-  /// For each lease, the keys whose last change here attached them to it.
+  /// For each lease, the keys whose last change in this memtable attached them to that lease.
   private final TreeMap<Long, TreeMap<Bytes, Change>> attached = new TreeMap<>();
 
-  /// See [RecordType].
+  /// The changed records of the subjects, by key: see [RecordType].
   private final Map<Bytes, ChangedRecord<?>> records = new LinkedHashMap<>();
 
-  /// The deletes that have become pending.
+  /// The large deletes that became pending while this memtable was active.
   private final List<PendingDelete> pendingDeletes = new ArrayList<>();
 
   /// The ids of new leases that were granted while the keys of an ended lease with the same id were
   /// still being deleted.
   private final Set<Long> reusedLeases = new TreeSet<>();
 
-  /// The feature level if it was raised; otherwise 0.
+  /// The new feature level if a command in this memtable raised it; otherwise 0.
   private long featureLevel;
 
   private long bytes;
   private VersionSum sum = VersionSum.NONE;
 
-  /// Adds a change, which has to be later than all others here.
+  /// Adds a change, which has to be later than all other changes in this memtable.
   ///
   /// @param superseded the live version before the change; null if there was none
   public void add(Version version, Bytes keyValue, @Nullable Version superseded) {
@@ -130,7 +132,7 @@ public final class Memtable {
     featureLevel = level;
   }
 
-  /// The number of changes.
+  /// The number of changes in this memtable.
   public int size() {
     return changes.size();
   }
@@ -151,17 +153,17 @@ public final class Memtable {
     }
   }
 
-  /// Estimated heap use.
+  /// The estimated heap use of this memtable, in bytes.
   public long bytes() {
     return bytes;
   }
 
-  /// The sum over its changes.
+  /// The count and total size of the changes in this memtable.
   public VersionSum sum() {
     return sum;
   }
 
-  /// The last change of a key; null if there is none.
+  /// Returns the last change of a key in this memtable; null if there is none.
   public @Nullable Change newest(Bytes key) {
     return newest.get(key);
   }

@@ -27,17 +27,21 @@ import java.util.function.Supplier;
 /// number of applied commands of the next one.
 
 public final class MemtableFlusher {
-  /// Flush a memtable once it has reached one of these limits.
+  /// The limits at which a memtable is flushed. Reaching either one is enough.
   ///
   /// @param commands number of commands
   /// @param bytes size of their changes
   public record Size(int commands, long bytes) {}
 
+  /// An action that waits for a flush.
+  ///
   /// @param memtable number of the memtable that has to be flushed
-  /// @param betweenEntries whether the engine must not contain a part of an entry at that moment
+  /// @param betweenEntries whether the engine must not contain a partly applied log entry when the
+  ///   action runs
   private record Waiter(long memtable, boolean betweenEntries, Runnable action) {}
 
-  /// Bits for the place of a command within its entry, see [#commandPosition()].
+  /// The number of bits that hold the place of a command within its log entry: see
+  /// [#commandPosition()].
   private static final int PLACE_BITS = 16;
 
   private final SharedEngine engine;
@@ -74,10 +78,12 @@ public final class MemtableFlusher {
   private Point applied;
   private Supplier<Bytes> kept;
 
-  /// How many commands are applied since the last complete entry.
+  /// How many commands have been applied since the last completely applied log entry.
   private int begun;
 
-  /// @param stored the position stored in the engine
+  /// Creates a flusher that continues from the state in the engine.
+  ///
+  /// @param stored the log position stored in the engine
   /// @param beforeFlush adds the changes that are not in the active memtable yet
   public MemtableFlusher(
       SharedEngine engine,
@@ -106,7 +112,8 @@ public final class MemtableFlusher {
     this.flushSize = flushSize;
   }
 
-  /// A command starts to be applied.
+  /// Records that a command starts to be applied. The active memtable is not flushed until the
+  /// command ends.
   public void onCommandStart() {
     require(!withinCommand, "a command starts within another");
 
@@ -116,13 +123,13 @@ public final class MemtableFlusher {
     dirty = true;
   }
 
-  /// The command is completely applied.
+  /// Records that the current command is completely applied.
   public void onCommandEnd() {
     withinCommand = false;
   }
 
   /// The position of the current command in the log, as one number: the position of its entry, and
-  /// its place within the entry. The same on all replicas.
+  /// its place within the entry. The number is the same on all replicas.
   public long commandPosition() {
     require(begun < 1 << PLACE_BITS, "an entry has %s commands", begun);
     return ((applied.index() + 1) << PLACE_BITS) | begun;
@@ -133,7 +140,8 @@ public final class MemtableFlusher {
     return position >>> PLACE_BITS;
   }
 
-  /// All commands of an entry are applied.
+  /// Records that all commands of a log entry are applied, and flushes the active memtable if that
+  /// is due.
   public void onEntryApplied(Point point, Supplier<Bytes> newKept) {
     applied = point;
     kept = newKept;
@@ -151,7 +159,7 @@ public final class MemtableFlusher {
     return memtables.active().sum().countedBytes() + sealedBytes;
   }
 
-  /// Whether the engine contains all memtables.
+  /// Whether all changes in the memtables have been flushed to the engine.
   public boolean isFlushed() {
     return !dirty && memtables.flushing() == null;
   }
@@ -162,13 +170,14 @@ public final class MemtableFlusher {
     flushIfDue();
   }
 
-  /// Runs an action on the loop once the engine contains everything applied so far. Runs it at once
-  /// if it already does.
+  /// Runs an action on the loop once the engine contains everything applied so far. If the engine
+  /// is already that far, the action runs at once.
   public void whenFlushed(Runnable action) {
     await(false, action);
   }
 
-  /// Like [#whenFlushed], but waits for a moment at which the engine contains no part of an entry.
+  /// Like [#whenFlushed], but waits for a moment at which the engine contains no partly applied log
+  /// entry.
   public void whenFlushedBetweenEntries(Runnable action) {
     await(true, action);
   }
@@ -185,7 +194,8 @@ public final class MemtableFlusher {
     } else if (isFlushed()) {
       taker.accept(engine.engine().snapshot());
     } else {
-      engine.run(storage, Engine::snapshot, taker); // right behind the running flush
+      // the worker takes the snapshot right after the running flush
+      engine.run(storage, Engine::snapshot, taker);
     }
   }
 

@@ -23,21 +23,23 @@ public final class Memtables {
   private @Nullable Memtable flushing;
   private final SharedBudget.Part room;
 
-  /// The applied deletes that are not completely written. Each still has its whole range.
+  /// The applied deletes that are not completely written. Each is listed with its whole range,
+  /// including the keys that are already written.
   private PendingDeletes pending = PendingDeletes.NONE;
 
-  /// Memtables that share no limit with others.
+  /// Creates memtables that share no memory limit with other groups.
   public Memtables() {
     this(new SharedBudget(Long.MAX_VALUE));
   }
 
-  /// @param budget the limit for the memtables of all groups
+  /// Creates memtables that count towards `budget`, the memory limit for the memtables of all
+  /// groups.
   public Memtables(SharedBudget budget) {
     this.room = budget.part();
   }
 
-  /// Whether the memtables are below a size and within their share of the budget. Empty memtables
-  /// always are.
+  /// Whether the memtables are smaller than `maxBytes` and within their share of the budget. This
+  /// is always true for empty memtables.
   public boolean hasRoom(long maxBytes) {
     room.set(bytes());
     return bytes() < maxBytes && room.fits(0);
@@ -55,12 +57,13 @@ public final class Memtables {
     return active.bytes() + (flushing == null ? 0 : flushing.bytes());
   }
 
-  /// The number of changes.
+  /// The number of changes in both memtables together.
   int size() {
     return active.size() + (flushing == null ? 0 : flushing.size());
   }
 
-  /// Continues with a memtable that was filled elsewhere. There must be no changes here.
+  /// Makes a memtable that was filled elsewhere the active one. The current memtables must be
+  /// empty.
   public void adopt(Memtable made) {
     require(bytes() == 0, "the memtables are not empty: %s changes, %s bytes", size(), bytes());
     active = made;
@@ -74,7 +77,7 @@ public final class Memtables {
     pending = now;
   }
 
-  /// Takes the pending deletes of the command that is being applied.
+  /// Registers the pending deletes of the command that is being applied.
   public void addPending(List<PendingDelete> deletes) {
     active.addPendingDeletes(deletes);
     pending = pending.plus(deletes);
@@ -103,13 +106,13 @@ public final class Memtables {
     return dropped;
   }
 
-  /// The last change of a key; null if there is none here.
+  /// Returns the last change of a key; null if the memtables have none.
   public @Nullable Change newest(Bytes key) {
     var change = active.newest(key);
     return change == null && flushing != null ? flushing.newest(key) : change;
   }
 
-  /// The last change of a key up to a revision; null if there is none here.
+  /// Returns the last change of a key up to a revision; null if the memtables have none.
   @Nullable Change upTo(Bytes key, long revision) {
     var change = active.newest(key);
     var found = change == null ? null : change.upTo(revision);
@@ -120,7 +123,7 @@ public final class Memtables {
     return found;
   }
 
-  /// The change that created this version of a key; null if it is not here.
+  /// The change that created this version of a key; null if it is not in the memtables.
   @Nullable Change of(Bytes key, Version version) {
     var change = active.newest(key);
     var found = change == null ? null : change.of(version);
@@ -148,7 +151,7 @@ public final class Memtables {
     return all.values();
   }
 
-  /// Whether the last change of a key in a range has attached it to a lease, and the key is live.
+  /// Whether the range has a live key whose last change in the memtables attached it to `lease`.
   boolean hasAttached(long lease, KeyRange range) {
     return range.select(active.attached(lease)).values().stream().anyMatch(this::isLive)
         || (flushing != null

@@ -37,11 +37,12 @@ public final class RecordType<V> {
     memtable.putRecord(kind.key(), codec, value, 0);
   }
 
-  /// Replaces one of many records.
+  /// Replaces one record of a kind that has many records.
   ///
-  /// @param key comes from [MetaKey#with]
+  /// @param key the record's key, which comes from [MetaKey#with]
   /// @param value null to delete the record
-  /// @param bytes the size of its variable parts, which counts for the size of the memtable
+  /// @param bytes the size of the record's variable parts, which counts towards the size of the
+  ///   memtable
   public void put(Memtable memtable, Bytes key, @Nullable V value, long bytes) {
     memtable.putRecord(key, codec, value, Memtable.CHANGE_OVERHEAD + bytes);
   }
@@ -59,7 +60,7 @@ public final class RecordType<V> {
     return scan(view, kind.key(), kind.end());
   }
 
-  /// @param to exclusive
+  /// Iterates over the stored records whose keys lie from `from` (inclusive) to `to` (exclusive).
   public Scan scan(EngineView view, Bytes from, Bytes to) {
     return new Scan(view.cursor(Family.META, from, to));
   }
@@ -74,7 +75,8 @@ public final class RecordType<V> {
       this.cursor = cursor;
     }
 
-    /// @return false at the end. Calling it again then costs nothing
+    /// Moves to the next record, and returns false at the end. Further calls after the end cost
+    /// nothing.
     public boolean next() {
       if (hasBegun && !hasEnded) {
         cursor.next();
@@ -88,7 +90,7 @@ public final class RecordType<V> {
       return cursor.key();
     }
 
-    /// See [MetaKey#numberIn].
+    /// Returns the number at position `place` in the current record's key: see [MetaKey#numberIn].
     public long number(int place) {
       return MetaKey.numberIn(cursor.key(), place);
     }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// One change of a key: a put or a delete.
 ///
 /// @param before the previous change of the key in the same memtable; null if this is the first
-/// @param superseded only in the key's first change in the memtable: the live version before that
-///   change; null if there was none
+/// @param superseded the live version before this change, or null if there was none. It is set only
+///   in the key's first change in the memtable
 public record Change(
     Bytes key,
     Version version,

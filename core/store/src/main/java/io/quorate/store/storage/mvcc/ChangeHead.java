@@ -7,14 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A stored change without its value.
 ///
-/// @param escaped its key, as in `IDX`
+/// @param escaped the change's key, escaped as in `IDX`
 /// @param isInFile whether its value is in a file, and was not read
 public record ChangeHead(Bytes escaped, Version version, boolean isInFile) {
   /// How many bytes of a stored change are read to find its key. That is enough for all but very
   /// long keys.
   private static final int HEAD_BYTES = 512;
 
-  /// The change at a cursor over `REV`. Of a value in a file, only the head is read.
+  /// Reads the change at a cursor over `REV`. If the value is in a value file, only its first bytes
+  /// (the head) are read.
   ///
   /// The checksum of a head cannot be verified, and a damaged key could make a purge delete the
   /// history of another key. So the key in the head is trusted only if the index lists this change
@@ -40,7 +41,8 @@ public record ChangeHead(Bytes escaped, Version version, boolean isInFile) {
         false);
   }
 
-  /// The version that a change has given a key; null if the change was not of that key.
+  /// Returns the version that the change at `mod` and `sub` gave a key, according to the index;
+  /// null if that change was not a change of this key.
   private static @Nullable Version indexed(
       Bytes escaped, long mod, int sub, EngineView.Cursor index) {
     for (var entry : List.of(Layout.newest(escaped), Layout.history(escaped, mod, sub))) {

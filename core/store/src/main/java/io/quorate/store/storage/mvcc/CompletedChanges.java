@@ -8,13 +8,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The stored changes, and between them those that pending deletes have yet to write.
+/// Iterates over the stored changes, and inserts among them the changes that pending deletes have
+/// yet to write.
 final class CompletedChanges implements Keys.Changes {
   private final Keys.Changes stored;
   private final EngineKeys keys;
   private final ArrayDeque<PendingDelete> deletes;
 
-  /// The keys of the first delete; null before its first change.
+  /// The walk over the keys of the first pending delete; null until its first change is reached.
   private Keys.@Nullable Walk deleted;
 
   /// Whether `stored` is at a change that has not been returned yet.
@@ -24,7 +25,10 @@ final class CompletedChanges implements Keys.Changes {
   private long mod;
   private int sub;
 
-  /// @param deletes in order, none of them before the first revision of the iteration
+  /// Creates an iteration that merges the stored changes with those of the pending deletes.
+  ///
+  /// @param deletes the pending deletes in order. None may be older than the first revision of the
+  ///   iteration
   CompletedChanges(Keys.Changes stored, List<PendingDelete> deletes, EngineKeys keys) {
     this.stored = stored;
     this.deletes = new ArrayDeque<>(deletes);

@@ -10,11 +10,11 @@ import io.quorate.base.FeatureLevel;
 ///   result, so it may differ between replicas
 /// @param countsLeases whether the pending delete of a lease has to state the number of its keys
 public record DeleteRules(boolean isUnlimited, Slice slice, boolean countsLeases) {
-  /// The most changes that a delete keeps in memory.
+  /// The limit on the changes that a delete keeps in memory.
   ///
   /// @param bytes the total length of their keys
   public record Slice(int keys, long bytes) {
-    /// No delete becomes pending.
+    /// A size without limits, with which no delete becomes pending.
     public static final Slice UNBOUNDED = new Slice(Integer.MAX_VALUE, Long.MAX_VALUE);
 
     public boolean holds(int someKeys, long theirBytes) {
@@ -24,8 +24,8 @@ public record DeleteRules(boolean isUnlimited, Slice slice, boolean countsLeases
 
   public static final DeleteRules LIMITED = new DeleteRules(false, Slice.UNBOUNDED, true);
 
-  /// The rules of a feature level. Versions below it would refuse a large delete, and would ignore
-  /// a pending one in the engine.
+  /// Returns the rules for deletes at a feature level. The level matters because releases without
+  /// large deletes would refuse such a delete, and would ignore a pending one in the engine.
   public static DeleteRules of(long featureLevel, Slice slice) {
     return FeatureLevel.LARGE_DELETES.isReachedAt(featureLevel)
         ? new DeleteRules(true, slice, !FeatureLevel.BACKGROUND_DELETES.isReachedAt(featureLevel))

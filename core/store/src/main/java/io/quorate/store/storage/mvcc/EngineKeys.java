@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads keys from an engine: from its latest state or from a snapshot.
 public class EngineKeys implements Keys {
-  /// The most values, and about the most bytes, that are read together.
+  /// The maximum number of values that are read together, and the approximate limit on their total
+  /// size.
   private static final int VALUE_BATCH = 2_048;
 
   private static final int VALUE_BATCH_BYTES = 1 << 20;
@@ -27,12 +28,13 @@ public class EngineKeys implements Keys {
   private final EngineView view;
   private final PendingDeletes pending;
 
-  /// The keys as they are stored, including those that a pending delete has deleted.
+  /// Creates a view of the keys as they are stored, including those that a pending delete has
+  /// deleted.
   public EngineKeys(EngineView view) {
     this(view, PendingDeletes.NONE);
   }
 
-  /// The keys as they will be once these deletes are written.
+  /// Creates a view of the keys as they will be once the given pending deletes are written.
   public EngineKeys(EngineView view, PendingDeletes pending) {
     this.view = view;
     this.pending = pending;
@@ -130,7 +132,7 @@ public class EngineKeys implements Keys {
   /// The stored versions and deletes in a range: in key order, and the newest of each key first.
   ///
   /// @param ofEachKey the maximum number of versions per key
-  /// @return null if their keys exceed `maxBytes`
+  /// @return null if the total length of the keys exceeds `maxBytes`
   public @Nullable List<Found> versions(KeyRange range, int ofEachKey, long maxBytes) {
     var versions = new ArrayList<Found>();
     long bytes = 0;
@@ -201,7 +203,8 @@ public class EngineKeys implements Keys {
     return keyValue;
   }
 
-  /// Reads the values in the order in which they are stored, so that neighbours share their reads.
+  /// Reads the values of many versions. It reads them in the order in which they are stored, so
+  /// that neighbouring values share their disk reads.
   @Override
   public List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
     var keyValues = new Bytes[found.size()];
@@ -232,7 +235,7 @@ public class EngineKeys implements Keys {
 
   /// Copies a value into its buffer in the response, so that a long read holds each value only
   /// once. A value that was read straight into that buffer is not copied.
-  @SuppressWarnings("ReferenceEquality") // asks for the same memory, not for equal bytes
+  @SuppressWarnings("ReferenceEquality") // the check is for the same array, not for equal bytes
   private static Bytes movedTo(Bytes place, Bytes value) {
     if (place.isEmpty()) {
       return value;
@@ -293,7 +296,7 @@ public class EngineKeys implements Keys {
     private final long revision;
     private final boolean withDeleted;
 
-    /// The key whose entries have been read; null at the start.
+    /// The last key whose index entries the walk has read; null at the start.
     private @Nullable Bytes done;
 
     /// How many entries to step over before the next seek. After a key with many entries, the next
@@ -370,7 +373,7 @@ public class EngineKeys implements Keys {
     }
   }
 
-  /// The keys of a walk that have a lease.
+  /// A walk that returns only those keys of another walk that are attached to a given lease.
   private static final class OfLease extends AbstractWalk {
     private final Walk all;
     private final long lease;

@@ -16,7 +16,7 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
 
   public static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null, false);
 
-  /// Encodes ranges as the two fields of a request.
+  /// Encodes each range of a list like the fields `key` and `range_end` of a request.
   public static final Codec<List<KeyRange>> LIST_CODEC =
       Codec.<KeyRange>of(
               (range, out) -> {
@@ -26,8 +26,8 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
               in -> of(in.bytes(), in.bytes()))
           .list(2);
 
-  /// Interprets the two fields of a request: without an end the range is a single key, and an end
-  /// of one zero byte means all keys from `key` on (etcd-27).
+  /// Interprets the fields `key` and `range_end` of a request: without an end the range is a single
+  /// key, and an end of one zero byte means all keys from `key` on (etcd-27).
   public static KeyRange of(Bytes key, Bytes rangeEnd) {
     if (rangeEnd.isEmpty()) {
       var next = new byte[key.length() + 1];

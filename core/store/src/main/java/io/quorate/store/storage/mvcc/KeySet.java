@@ -14,7 +14,7 @@ public final class KeySet {
   /// Disjoint ranges, by their first key.
   private final TreeMap<Bytes, KeyRange> ranges = new TreeMap<>();
 
-  /// @param all may overlap, and may be empty
+  /// Creates the union of the given ranges, which may overlap and may be empty.
   public KeySet(List<KeyRange> all) {
     all.stream()
         .filter(range -> !range.isEmpty())
@@ -22,7 +22,7 @@ public final class KeySet {
         .forEach(this::append);
   }
 
-  /// The same union, in which adjacent ranges count as one.
+  /// Creates the union of the given ranges, and merges adjacent ranges into one.
   public static KeySet joined(List<KeyRange> all) {
     var joined = new ArrayList<KeyRange>();
     for (var next : new KeySet(all).ranges.values()) {
@@ -48,12 +48,12 @@ public final class KeySet {
     return one.to() != null && (other.to() == null || one.to().compareTo(other.to()) < 0);
   }
 
-  /// Disjoint ranges, in key order.
+  /// Returns the set as disjoint ranges, in key order.
   public List<KeyRange> ranges() {
     return List.copyOf(ranges.values());
   }
 
-  /// The ranges of all other keys, in key order.
+  /// Returns the ranges of all keys that are not in this set, in key order.
   public List<KeyRange> gaps() {
     var gaps = new ArrayList<KeyRange>();
     var from = FIRST_KEY;
@@ -86,7 +86,7 @@ public final class KeySet {
         : ranges.values().stream().anyMatch(other::overlaps);
   }
 
-  /// Whether one of its disjoint ranges contains all keys of a range.
+  /// Whether a single one of this set's disjoint ranges contains all keys of `range`.
   public boolean covers(KeyRange range) {
     var last = ranges.floorEntry(range.from());
     return range.isEmpty() || (last != null && !endsBefore(last.getValue(), range));

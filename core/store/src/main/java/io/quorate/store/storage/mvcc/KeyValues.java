@@ -43,7 +43,8 @@ public final class KeyValues {
     return bytes(keyValue, KEY);
   }
 
-  /// The key in the first bytes of a message; empty if they do not contain it.
+  /// Returns the key from the first bytes of an encoded `mvccpb.KeyValue`; empty if these bytes do
+  /// not contain the key.
   static Bytes keyInHead(Bytes head) {
     var in = new ProtoReader(head);
     try {
@@ -80,7 +81,7 @@ public final class KeyValues {
     }
   }
 
-  /// The version in a message that the store has written.
+  /// Decodes the version from an `mvccpb.KeyValue` that the store has written.
   public static Version ofStored(Bytes keyValue) {
     try {
       return version(keyValue, 0);
@@ -89,7 +90,7 @@ public final class KeyValues {
     }
   }
 
-  /// The version in a message.
+  /// Decodes the version from an encoded `mvccpb.KeyValue`.
   ///
   /// @param sub the position of the change within its revision, which the message does not contain
   /// @throws MalformedException if the bytes are not such a message

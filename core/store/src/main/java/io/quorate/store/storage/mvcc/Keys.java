@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Read access to the keys of a store, at the newest and at every retained revision.
 public interface Keys {
-  /// Stands for the newest revision.
+  /// A revision argument that stands for whichever revision is the newest.
   long NEWEST = Long.MAX_VALUE;
 
   /// A key with a version.
   ///
-  /// @param keyValue the encoded `mvccpb.KeyValue`, if a cache had it at hand; otherwise null
+  /// @param keyValue the encoded `mvccpb.KeyValue`, if it was found in a cache; otherwise null
   record Found(Bytes key, Version version, @Nullable Bytes keyValue) {
     public Found(Bytes key, Version version) {
       this(key, version, null);
@@ -48,33 +48,35 @@ public interface Keys {
   /// Iterates over the keys that are attached to a lease now, in key order.
   Walk attached(long lease);
 
-  /// Whether a key of a range is attached to a lease. The time does not grow with the lease's other
-  /// keys.
+  /// Whether any key of a range is attached to a lease. The cost does not grow with the number of
+  /// the lease's keys outside the range.
   boolean hasAttached(long lease, KeyRange range);
 
   /// The encoded `mvccpb.KeyValue` of a version that was read from this object.
   Bytes keyValue(Bytes key, Version version);
 
-  /// The same for many versions, in their order.
+  /// Returns the encoded `mvccpb.KeyValue` of each of many versions, in the order of the versions.
   default List<Bytes> keyValues(List<Found> found) {
     return keyValues(found, _ -> Bytes.EMPTY);
   }
 
-  /// Reads the key-values of many versions. Each is written into its place, unless that is empty.
+  /// Reads the encoded `mvccpb.KeyValue` of each of many versions. Each is written into the
+  /// caller's buffer for it, unless that buffer is empty.
   ///
-  /// @param places the caller's buffer for the version at an index, with the size of that version
+  /// @param places gives the caller's buffer for the version at an index. The buffer has the size
+  ///   of that version
   List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places);
 
   /// Aborts a short read at once if reading these values would exceed its limit.
   default void expectValues(long count, long bytes) {}
 
-  /// Iterates over all stored changes from a revision on, in order. They may include changes that a
-  /// compaction has discarded.
+  /// Iterates over all stored changes from a revision on, in order. The result may include changes
+  /// that a compaction has discarded.
   Changes changes(long from);
 
   /// An iterator, initially before the first element.
   interface Cursor extends AutoCloseable {
-    /// @return false at the end
+    /// Moves to the next element, and returns false at the end.
     boolean next();
 
     @Override
@@ -110,12 +112,14 @@ public interface Keys {
   abstract class AbstractWalk implements Walk {
     private @Nullable Found current;
 
-    /// @return true, so that [#next()] can return it
+    /// Makes this key and version the walk's current element. It always returns true, so that
+    /// [#next()] can return its result.
     public final boolean found(Bytes here, Version as) {
       return found(new Found(here, as));
     }
 
-    /// @return true, so that [#next()] can return it
+    /// Makes `here` the walk's current element. It always returns true, so that [#next()] can
+    /// return its result.
     public final boolean found(Found here) {
       current = here;
       return true;
@@ -148,7 +152,7 @@ public interface Keys {
       this.keys = keys.iterator();
     }
 
-    /// A walk over at most one key.
+    /// Creates a walk over one key, or over no key if `version` is null.
     public Listed(Bytes key, @Nullable Version version) {
       this(version == null ? List.of() : List.of(new Found(key, version)));
     }

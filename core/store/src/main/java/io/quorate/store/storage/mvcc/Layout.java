@@ -24,13 +24,14 @@ public final class Layout {
   /// The length of a key in `REV`.
   public static final int REVISION_LENGTH = 12;
 
-  /// A longer key counts as *long*. Such keys make the indexes of an engine's files so large that
-  /// they take much memory, and slow each lookup.
+  /// A key with more bytes than this counts as *long*. Long keys make the indexes of an engine's
+  /// files so large that they take much memory, and slow each lookup.
   public static final int LONG_KEY_BYTES = 32 << 10;
 
   static final int FORMAT = 1;
 
-  /// The format of a store with a feature level. Versions without feature levels refuse it.
+  /// The format version of a store that has a feature level. Releases that do not know feature
+  /// levels refuse such a store.
   static final int FORMAT_WITH_LEVEL = 2;
 
   private static final int NEWEST = 0;
@@ -41,7 +42,7 @@ public final class Layout {
 
   private Layout() {}
 
-  /// The entry that attaches a key to a lease.
+  /// Returns the key of the `META` entry that attaches `key` to a lease.
   public static Bytes attached(long lease, Bytes key) {
     var out = new WireWriter(NUMBERED_LENGTH + key.length());
     out.u8(MetaKey.ATTACHED.number());
@@ -50,17 +51,17 @@ public final class Layout {
     return Bytes.of(out.array());
   }
 
-  /// The end of a lease's attached keys, exclusive.
+  /// Returns the exclusive upper bound of the `META` entries that attach keys to a lease.
   static Bytes attachedEnd(long lease) {
     return lease == -1 ? MetaKey.ATTACHED.end() : MetaKey.ATTACHED.with(lease + 1);
   }
 
-  /// The key in an entry that attaches it.
+  /// Extracts the client's key from a `META` entry that attaches it to a lease.
   static Bytes attachedKey(Bytes entry) {
     return entry.from(NUMBERED_LENGTH);
   }
 
-  // REV
+  // The methods below encode and decode the keys of the family `REV`.
 
   public static Bytes revision(long mod, int sub) {
     var out = new WireWriter(REVISION_LENGTH);
@@ -93,7 +94,7 @@ public final class Layout {
     }
   }
 
-  // IDX
+  // The methods below encode and decode the keys of the family `IDX`.
 
   /// A key as it appears in `IDX`.
   public static Bytes escaped(Bytes key) {
@@ -136,8 +137,8 @@ public final class Layout {
     return zeros;
   }
 
-  /// The position of the next zero, or the length. It reads the array directly for speed, because a
-  /// scan passes each byte of each key several times.
+  /// Returns the position of the next zero byte, or the length if there is none. It reads the array
+  /// directly for speed, because a scan passes over each byte of each key several times.
   private static int nextZero(Bytes bytes, int from) {
     var array = bytes.array();
     int end = bytes.offset() + bytes.length();
@@ -155,17 +156,18 @@ public final class Layout {
     return Bytes.of(entry);
   }
 
-  /// The entry of a key's live version. It is also the start of all entries of the key.
+  /// Returns the `IDX` key under which a key's live version is stored. It is also the lower bound
+  /// of all `IDX` entries of that key.
   public static Bytes newest(Bytes escaped) {
     return entry(escaped, NEWEST);
   }
 
-  /// The end of a key's entries, exclusive.
+  /// Returns the exclusive upper bound of a key's entries in `IDX`.
   static Bytes endOf(Bytes escaped) {
     return entry(escaped, BEHIND);
   }
 
-  /// The entry of a superseded version or a delete.
+  /// Returns the `IDX` key under which a superseded version or a delete is stored.
   public static Bytes history(Bytes escaped, long mod, int sub) {
     var out = new WireWriter(escaped.length() + 2 + REVISION_LENGTH);
     out.raw(escaped);
@@ -186,7 +188,7 @@ public final class Layout {
     return sub == 0 ? history(escaped, mod - 1, -1) : history(escaped, mod, sub - 1);
   }
 
-  /// The escaped key in an entry.
+  /// Extracts the escaped key from the key of an `IDX` entry.
   public static Bytes escapedKeyOf(Bytes entry) {
     for (int i = nextZero(entry, 0); i < entry.length() - 1; i = nextZero(entry, i + 2)) {
       if (entry.at(i + 1) != ESCAPE) {

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /// changes in order. One scan of the index collects them, which saves the reader a seek for each
 /// change.
 ///
-/// Memory holds one slice of the positions, and each further slice needs another scan. A scan
-/// advances a little with each call of [#covers], so that no call takes long. Until the scan is
-/// complete, the reader has to seek.
+/// Only one slice (a contiguous part) of the positions is in memory at a time, and each further
+/// slice needs another scan. A scan advances a little with each call of [#covers], so that no call
+/// takes long. Until the scan is complete, the reader has to seek.
 public final class LivePositions implements AutoCloseable {
-  /// This many positions take 8 MiB.
+  /// The default number of positions in one slice. That many positions take 8 MiB.
   private static final int CAPACITY = 1 << 20;
 
   private static final int STEP_KEYS = 64;
@@ -31,7 +31,8 @@ public final class LivePositions implements AutoCloseable {
   private Keys.@Nullable Walk scan;
   private long scannedKeys;
 
-  // The slice has the positions from `start` to `end`, which is exclusive.
+  // The current slice holds the positions from `start` to `end` (exclusive), relative to
+  // `firstRevision`.
   private long firstRevision;
   private long start;
   private long end;
@@ -63,6 +64,8 @@ public final class LivePositions implements AutoCloseable {
     return Arrays.binarySearch(positions, 0, count, positionOf(mod, sub)) >= 0;
   }
 
+  /// Packs a revision and a place within it into one position, relative to the current slice.
+  ///
   /// @return -1 if the revision is before the slice, or too far from its start
   private long positionOf(long mod, int sub) {
     long distance = mod - firstRevision;

@@ -22,13 +22,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the storage's own metadata in [Engine.Family#META].
 public final class Meta {
+  /// The newest and the compacted revision of a store, and the gap that a restore has left in its
+  /// revisions.
+  ///
   /// @param newest the revision of the last write that changed something; 1 if there was none
   ///   (etcd-1)
-  /// @param compacted older versions are discarded; -1 before the first compaction (etcd-90)
+  /// @param compacted the revision before which versions are discarded; -1 before the first
+  ///   compaction (etcd-90)
   public record Revisions(long newest, long compacted, RevisionGap gap) {
     static final Revisions FIRST = new Revisions(1, -1);
 
-    /// A codec that leaves out the gap.
+    /// A codec for revisions that leaves out the [RevisionGap].
     public static final Codec<Revisions> CODEC =
         Codec.of(
             (revisions, out) -> {
@@ -72,8 +76,8 @@ public final class Meta {
       return !gap.equals(RevisionGap.NONE);
     }
 
-    /// These revisions for a reader that knows no gaps: the history is compacted up to the end of
-    /// the gap.
+    /// Returns these revisions in a form for a reader that does not know revision gaps: the history
+    /// counts as compacted up to the end of the gap.
     public Revisions withoutGap() {
       return new Revisions(newest, gap.floor() > 0 ? Math.max(compacted, gap.floor()) : compacted);
     }
@@ -85,8 +89,8 @@ public final class Meta {
           .with(new RevisionGap(gap.isOpen() ? Math.min(gap.last(), last) : last, 0));
     }
 
-    /// Skips to a floor above the newest revision. The skipped revisions become the gap, or end the
-    /// open one.
+    /// Returns the revisions after a jump to `floor`, which is above the newest revision. The
+    /// skipped revisions become the gap. If a gap is already open, the floor ends that gap.
     public Revisions continuedAt(long floor) {
       var open = openGapAfter(newest);
       return new Revisions(floor, open.compacted, new RevisionGap(open.gap.last(), floor));
@@ -121,7 +125,7 @@ public final class Meta {
   ///
   /// @param done the last compaction whose discarded versions are all deleted
   /// @param target the compaction in progress; equal to `done` if there is none
-  /// @param mod revision at which its walk over the changes continues
+  /// @param mod revision at which the purge's walk over the changes continues
   /// @param sub position within that revision
   public record PurgeProgress(long done, long target, long mod, int sub) {
     static final PurgeProgress NOTHING = upTo(-1);
@@ -153,10 +157,10 @@ public final class Meta {
   public static final Codec<Long> NUMBER_CODEC =
       Codec.of((number, out) -> out.varint(number), WireReader::count);
 
-  /// A file with values.
+  /// The stored sizes of a value file.
   ///
   /// @param length the bytes of its complete records
-  /// @param live the bytes of those that the engine points to
+  /// @param live the bytes of those records that the engine still points to
   public record ValueFile(long length, long live) {
     public static final ValueFile EMPTY = new ValueFile(0, 0);
 
@@ -206,7 +210,7 @@ public final class Meta {
     return stored == null ? OptionalLong.empty() : OptionalLong.of(decode(stored, NUMBER_CODEC));
   }
 
-  /// The sum of all versions; null if it is not stored.
+  /// Returns the stored count and total size of all versions; null if they are not stored.
   public static @Nullable VersionSum versionSum(EngineView view) {
     var stored = view.get(Family.META, MetaKey.VERSION_SUM.key());
     return stored == null ? null : decode(stored, VersionSum.CODEC);
@@ -249,7 +253,8 @@ public final class Meta {
     }
   }
 
-  /// Records the format version in an empty engine. In one with data, checks it.
+  /// Records the format version in an empty engine, or checks the format version of an engine that
+  /// has data.
   public static void claim(Engine engine) {
     if (!isClaimed(engine)) {
       var batch = new Batch();
@@ -258,6 +263,8 @@ public final class Meta {
     }
   }
 
+  /// Returns whether the engine has a format version recorded, and checks that version.
+  ///
   /// @throws FormatException if this version does not support the format or the feature level
   public static boolean isClaimed(EngineView engine) {
     var stored = engine.get(Family.META, MetaKey.FORMAT.key());
@@ -284,7 +291,9 @@ public final class Meta {
     return Bytes.utf8(Integer.toString(level == 0 ? Layout.FORMAT : Layout.FORMAT_WITH_LEVEL));
   }
 
-  /// @param file null if it has no live value any more
+  /// Stores the sizes of a value file, or removes its record.
+  ///
+  /// @param file null if the file no longer has any live value
   public static void putValueFile(Batch batch, long number, @Nullable ValueFile file) {
     if (file == null) {
       batch.remove(Family.META, MetaKey.VALUE_FILE.with(number));
@@ -299,7 +308,8 @@ public final class Meta {
     batch.put(Family.META, MetaKey.COUNTED_BYTES.key(), NUMBER_CODEC.encode(bytes));
   }
 
-  /// Like [#putCountedBytes], but needs the level [FeatureLevel#REVISION_FLOOR].
+  /// Stores the count and total size of all versions. The store must have the level
+  /// [FeatureLevel#REVISION_FLOOR], for the reason given at [#putCountedBytes].
   public static void putVersionSum(Batch batch, VersionSum sum) {
     batch.put(Family.META, MetaKey.VERSION_SUM.key(), VersionSum.CODEC.encode(sum));
   }
@@ -322,7 +332,9 @@ public final class Meta {
     }
   }
 
-  /// @param delete null if all its changes are written
+  /// Stores a pending delete under its number, or removes it.
+  ///
+  /// @param delete null if all changes of the delete are written
   static void putPendingDelete(Batch batch, int number, @Nullable PendingDelete delete) {
     put(
         batch,

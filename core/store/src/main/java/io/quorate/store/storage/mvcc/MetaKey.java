@@ -6,56 +6,58 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 
 /// The first byte of each kind of key in the family `META`. The numbers must never change, and a
-/// new kind takes the next one.
+/// new kind takes the next free number.
 ///
-/// In the comments below, the parentheses show the rest of the key. The codecs of the values are in
-/// the packages of their subjects.
+/// The comments below name the rest of each key. The codecs of the values are in the packages of
+/// their subjects.
 public enum MetaKey {
   /// The format version: 1, or 2 with a feature level.
   FORMAT(0x00),
-  /// The last applied entry, the replica's own data, and the applied commands of the next entry.
+  /// The log position of the store: the last applied entry, the replica's own data, and the number
+  /// of applied commands of the next entry.
   APPLIED(0x01),
   REVISIONS(0x02),
   PURGE_PROGRESS(0x03),
-  /// (node id)
+  /// The record of a node of the cluster, keyed by node id.
   NODE(0x04),
-  /// (lease id)
+  /// The record of a lease, keyed by lease id.
   LEASE(0x05),
   LESSORSHIP(0x06),
-  /// (lease id, key) The live [Version] of a key that is attached to the lease.
+  /// The live [Version] of a key that is attached to a lease, keyed by lease id and key.
   ATTACHED(0x07),
-  /// (type, node id) An active alarm. The value is empty.
+  /// An active alarm, keyed by its type and node id. The value is empty.
   ALARM(0x08),
   /// Identifies the snapshot from which the store was restored; absent if it began empty.
   ORIGIN(0x09),
   /// The feature level; absent if it is 0.
   FEATURE_LEVEL(0x0A),
-  /// (session id)
+  /// The state of a client's session, keyed by session id.
   SESSION(0x0B),
-  /// (session id, number) The answer to a command of the session.
+  /// The answer to a command of a session, keyed by session id and the command's number.
   ANSWER(0x0C),
   /// The directory of groups; absent if there was never a group other than `default`.
   GROUPS(0x0D),
-  /// (transaction id)
+  /// The record of a transaction across groups, keyed by transaction id.
   TRANSACTION(0x0E),
   /// The cluster's plan; absent before the first change of members or of a protocol.
   PLAN(0x0F),
-  /// (kind, name) A record about users and roles.
+  /// A record about users and roles, keyed by its kind and name.
   AUTH(0x10),
-  /// (number) A pending delete. The numbers begin at 0 and have no gap.
+  /// A pending delete, keyed by its number. The numbers begin at 0 and have no gap.
   PENDING_DELETE(0x11),
-  /// (number)
+  /// The sizes of a value file, keyed by the file's number.
   VALUE_FILE(0x12),
-  /// How much of its snapshot a restored group has got.
+  /// How much of its snapshot a group has received while it is being restored.
   LOAD_PROGRESS(0x13),
   /// The counted size of all versions; absent if they have to be counted.
   COUNTED_BYTES(0x14),
-  /// The count of ticks for long leases; absent if it is 0.
+  /// The tick counter by which long leases are timed; absent if it is 0.
   LEASE_TICKS(0x15),
 
   /// The state of a migration from etcd; absent unless the group follows an etcd, or has done so.
   FOLLOWING(0x16),
-  /// Present if the group is a tree that has had a restricting ACL. The value is empty.
+  /// A flag that is present if the group is a ZooKeeper tree that has ever had a restricting ACL.
+  /// The value is empty.
   RESTRICTED_TREE(0x17),
   /// The [VersionSum] of all versions; absent if they have to be summed up.
   VERSION_SUM(0x18);
@@ -78,7 +80,8 @@ public enum MetaKey {
     return number;
   }
 
-  /// The key that consists of this byte alone. It is also the start of all keys of this kind.
+  /// Returns the key that consists only of this kind's first byte. It is also the lower bound of
+  /// all keys of this kind.
   public Bytes key() {
     return Bytes.of(new byte[] {(byte) number});
   }
@@ -88,7 +91,7 @@ public enum MetaKey {
     return Bytes.of(new byte[] {(byte) (number + 1)});
   }
 
-  /// The key with these numbers after its first byte.
+  /// Returns the key of this kind that has the given numbers after its first byte.
   public Bytes with(long... numbers) {
     var out = new WireWriter(1 + Long.BYTES * numbers.length);
     out.u8(number);
@@ -102,7 +105,7 @@ public enum MetaKey {
     return key().concat(rest);
   }
 
-  /// Reads a number of a key that [#with] has made. The first one has the place 0.
+  /// Reads one of the numbers in a key that [#with] has made. The first number is at place 0.
   public static long numberIn(Bytes key, int place) {
     return Layout.readLong(key, 1 + Long.BYTES * place);
   }

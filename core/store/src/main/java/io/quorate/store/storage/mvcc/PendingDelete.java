@@ -9,19 +9,19 @@ import java.util.List;
 /// has them as live keys, and [PendingDeletes] hides them.
 ///
 /// @param revision the revision of the write
-/// @param sub position of the first key's change within the revision. The others follow in key
-///   order
+/// @param sub position of the first key's change within the revision. The changes of the other keys
+///   follow in key order
 /// @param count the number of keys, at least 1; or [#UNCOUNTED]
-/// @param range contains the keys
-/// @param lease only the keys of this lease are deleted; 0: all keys of the range
+/// @param range a range that contains the deleted keys
+/// @param lease if not 0, only the keys of this lease are deleted; if 0, all keys of the range are
 /// @param isLeaseReused whether a new lease has the same id. The new lease's keys may then
 ///   overwrite the entries that attach the deleted keys to the old lease, so the deleted keys have
 ///   to be searched among all keys. This needs [io.quorate.base.FeatureLevel#FULL_DISKS]
 public record PendingDelete(
     long revision, int sub, int count, KeyRange range, long lease, boolean isLeaseReused) {
-  /// The count of a lease's delete whose keys were not counted, because counting would delay all
-  /// later commands. The number is not needed, because no other change follows these keys in their
-  /// revision.
+  /// The value of `count` if the keys of a deleted lease were not counted, because counting would
+  /// delay all later commands. The number is not needed, because no other change follows these keys
+  /// in their revision.
   public static final int UNCOUNTED = 0;
 
   static final Codec<PendingDelete> CODEC =
@@ -69,7 +69,7 @@ public record PendingDelete(
         && range.contains(key);
   }
 
-  /// The delete of the keys that are not written yet.
+  /// Returns what remains of this delete after the changes of `written` keys are written.
   ///
   /// @param next the first key that is not written
   public PendingDelete after(int written, Bytes next) {

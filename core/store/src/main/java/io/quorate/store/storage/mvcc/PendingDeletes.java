@@ -12,22 +12,23 @@ import org.jspecify.annotations.Nullable;
 /// The deletes of a state whose changes are not all written. They work like range tombstones: a
 /// read finds a deleted key's last version in the engine, and these deletes hide it.
 ///
-/// @param all in the order of their changes. They are written in this order too
+/// @param all the deletes in the order of their changes. They are written in this order too
 public record PendingDeletes(List<PendingDelete> all) {
   public static final PendingDeletes NONE = new PendingDeletes(List.of());
 
   private static final Comparator<PendingDelete> ORDER =
       Comparator.comparingLong(PendingDelete::revision).thenComparingInt(PendingDelete::sub);
 
-  /// Those that an engine has stored.
+  /// Reads the pending deletes that are stored in an engine.
   public static PendingDeletes of(EngineView view) {
     return NONE.plus(Meta.pendingDeletes(view));
   }
 
-  /// Adds to a batch the changes that replace the stored deletes with these.
+  /// Adds to a batch the changes that replace the stored pending deletes, `before`, with these
+  /// pending deletes.
   public void store(PendingDeletes before, Batch batch) {
     var stored = before.all.reversed();
-    var wanted = all.reversed(); // so the end of a delete changes no other number
+    var wanted = all.reversed(); // numbered from the last, so a finished delete renumbers no other
     for (int number = 0; number < Math.max(stored.size(), wanted.size()); number++) {
       var delete = number < wanted.size() ? wanted.get(number) : null;
       if (number >= stored.size() || !stored.get(number).equals(delete)) {
@@ -46,8 +47,8 @@ public record PendingDeletes(List<PendingDelete> all) {
         : new PendingDeletes(Stream.concat(all.stream(), more.stream()).sorted(ORDER).toList());
   }
 
-  /// A copy of these deletes, in which the deletes of these leases are marked, because new leases
-  /// have reused their ids. See [PendingDelete#isLeaseReused].
+  /// Returns a copy in which the deletes of the given leases are marked, because new leases have
+  /// reused their ids. See [PendingDelete#isLeaseReused].
   public PendingDeletes withReused(Set<Long> leases) {
     return leases.isEmpty()
         ? this
@@ -57,7 +58,7 @@ public record PendingDeletes(List<PendingDelete> all) {
                 .toList());
   }
 
-  /// These deletes after the first is complete.
+  /// Returns the pending deletes that remain once the first one is completely written.
   public PendingDeletes withoutFirst() {
     return new PendingDeletes(List.copyOf(all.subList(1, all.size())));
   }
@@ -81,8 +82,8 @@ public record PendingDeletes(List<PendingDelete> all) {
     return null;
   }
 
-  /// The last change of a key up to a revision. For a pending delete, its position within the
-  /// revision is only a lower bound.
+  /// Returns the last change of a key up to a revision, taking the pending deletes into account. If
+  /// that change is a pending delete, its position within the revision is only a lower bound.
   ///
   /// @param stored the last change that is written
   public Version last(Bytes key, Version stored, long revision) {
@@ -110,12 +111,13 @@ public record PendingDeletes(List<PendingDelete> all) {
                     && range.intersect(delete.range()).equals(range));
   }
 
-  /// The walk without the keys that are deleted at a revision.
+  /// Wraps a walk so that it skips the keys that pending deletes have deleted at a revision.
   public Keys.Walk hideIn(Keys.Walk stored, long revision) {
     return isEmpty() ? stored : new Overlay(stored, revision, false);
   }
 
-  /// The walk in which the deleted keys have a delete as their last change.
+  /// Wraps a walk so that the keys that pending deletes have deleted appear with a delete as their
+  /// last change.
   Keys.Walk markIn(Keys.Walk stored) {
     return isEmpty() ? stored : new Overlay(stored, Keys.NEWEST, true);
   }

@@ -4,8 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 
 /// Iterates over the changes that a store retains, in order: all changes since the compacted
-/// revision, and from before it the last change of each key, unless that is an old delete. The
-/// result does not depend on how many compacted versions have been deleted from the engine.
+/// revision, and each key's last change before that revision, unless that change is an old delete.
+/// The result does not depend on how many compacted versions have been deleted from the engine.
 public final class RetainedChanges implements AutoCloseable {
   private final Keys keys;
   private final Keys.Changes changes;
@@ -13,10 +13,13 @@ public final class RetainedChanges implements AutoCloseable {
   private final boolean isRemoved;
   private final long end;
 
-  // The position is decoded once, because a reader asks for it several times.
+  // The position of the current change is decoded only once, because a reader asks for it several
+  // times.
   private long mod;
   private int sub;
 
+  /// Creates an iteration over the retained changes in a range of revisions.
+  ///
   /// @param removed the purge progress in this state
   /// @param from the first revision
   /// @param end the last revision
@@ -25,6 +28,8 @@ public final class RetainedChanges implements AutoCloseable {
     this(keys, keys.changes(from), revisions, removed, end);
   }
 
+  /// Creates an iteration that filters the stored changes of an existing iterator.
+  ///
   /// @param changes an iterator over the stored changes of the same keys
   public RetainedChanges(
       Keys keys,
@@ -39,7 +44,7 @@ public final class RetainedChanges implements AutoCloseable {
     this.end = end;
   }
 
-  /// @return false at the end
+  /// Moves to the next retained change, and returns false at the end.
   public boolean next() {
     while (nextStored()) {
       if (isRetained()) {
@@ -49,7 +54,8 @@ public final class RetainedChanges implements AutoCloseable {
     return false;
   }
 
-  /// Like [#next()], with fewer seeks for a caller that passes the whole store.
+  /// Moves to the next retained change like [#next()], but with fewer seeks, for a caller that
+  /// iterates over the whole store.
   ///
   /// @param live the positions of the versions that were live at the compacted revision
   public boolean next(LivePositions live) {
@@ -88,7 +94,8 @@ public final class RetainedChanges implements AutoCloseable {
     var last = keys.last(KeyValues.key(changes.keyValue()), compacted);
     return last != null
         && last.mod() == mod
-        && last.sub() <= sub // see PendingDeletes.last
+        // a pending delete's position is a lower bound: see PendingDeletes.last
+        && last.sub() <= sub
         && (!last.isDelete() || last.mod() == compacted);
   }
 
@@ -104,12 +111,12 @@ public final class RetainedChanges implements AutoCloseable {
     return changes.keyValue();
   }
 
-  /// See [Keys.Changes#length].
+  /// Returns the length of the current change's key-value: see [Keys.Changes#length].
   public int length() {
     return changes.length();
   }
 
-  /// Writes the change in the form that hashes cover.
+  /// Writes the current change in the form over which the store's hashes are computed.
   public void write(WireWriter out) {
     out.u64(mod());
     out.u32(sub());

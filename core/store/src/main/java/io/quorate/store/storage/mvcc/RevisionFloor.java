@@ -6,7 +6,7 @@ package io.quorate.store.storage.mvcc;
 /// revisions, provided that the clocks are right and that the group has averaged fewer than 100,000
 /// revisions per second. See `docs/decisions/0024-a-restore-continues-at-the-clock.md`.
 public final class RevisionFloor {
-  /// Is added to the highest known revision if the clock gives no usable floor.
+  /// The amount that is added to the highest known revision if the clock gives no usable floor.
   public static final long FALLBACK_BUMP = 1_000_000_000;
 
   /// The start of 2026 in UTC.
@@ -20,6 +20,9 @@ public final class RevisionFloor {
 
   private RevisionFloor() {}
 
+  /// Returns the revision at which a restored group continues: the floor that the clock gives, or
+  /// else `highest` plus [#FALLBACK_BUMP].
+  ///
   /// @param highest the highest revision that the group is known to have had
   public static long above(long highest, long wallMillis) {
     return isUsable(highest, wallMillis) ? ticksAt(wallMillis) : highest + FALLBACK_BUMP;

@@ -20,7 +20,8 @@ public record RevisionGap(long last, long floor) {
           },
           in -> new RevisionGap(in.count(), in.count()));
 
-  /// Whether the store still waits for its floor.
+  /// Whether the gap is open, which means that the store still waits for the revision at which it
+  /// continues (its floor).
   public boolean isOpen() {
     return last > 0 && floor == 0;
   }

@@ -8,7 +8,8 @@ import java.util.List;
 final class StoredOrder {
   private StoredOrder() {}
 
-  /// The indexes of the versions whose values have yet to be read, by revision and position.
+  /// Returns the indexes in `found` of the versions whose values have yet to be read, sorted by
+  /// revision and by position within the revision.
   static int[] ofUnread(List<Found> found) {
     var unread = new int[found.size()];
     int count = 0;
@@ -33,7 +34,8 @@ final class StoredOrder {
     if (count < 2 || bitsOf(lastMod - firstMod) + subBits + indexBits >= Long.SIZE) {
       return order;
     }
-    // Sorting numbers is several times as fast as comparing the versions.
+    // Each version is packed into one number, because sorting numbers is several times as fast as
+    // comparing the versions.
     var packed = new long[count];
     for (int i = 0; i < count; i++) {
       var version = found.get(order[i]).version();

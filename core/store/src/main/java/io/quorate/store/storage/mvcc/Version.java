@@ -18,7 +18,7 @@ public record Version(long mod, int sub, long create, long version, long lease, 
   /// and value.
   public static final int OVERHEAD = 64;
 
-  /// A version whose size is not known yet.
+  /// Creates a version whose size is not known yet.
   public Version(long mod, int sub, long create, long version, long lease) {
     this(mod, sub, create, version, lease, 0);
   }
@@ -35,7 +35,7 @@ public record Version(long mod, int sub, long create, long version, long lease, 
     return lease == 0 ? this : new Version(mod, sub, create, version, 0);
   }
 
-  /// What the version adds to the size of its group.
+  /// The number of bytes that this version adds to the counted size of its group.
   public long countedBytes() {
     return (long) size + OVERHEAD;
   }
@@ -50,7 +50,7 @@ public record Version(long mod, int sub, long create, long version, long lease, 
     return version == 1;
   }
 
-  /// Whether the change at this position created this version.
+  /// Whether this version was created by the change at the given revision and position.
   public boolean isAt(long otherMod, int otherSub) {
     return mod == otherMod && sub == otherSub;
   }

@@ -3,7 +3,7 @@ package io.quorate.store.storage.mvcc;
 import io.quorate.base.Codec;
 import io.quorate.base.WireWriter;
 
-/// Sums over some versions, or the difference between two such sums.
+/// The count and total sizes of some versions, or the difference between two such totals.
 ///
 /// @param count the number of the versions
 /// @param countedBytes the sum of [Version#countedBytes]

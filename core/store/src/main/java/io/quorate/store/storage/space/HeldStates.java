@@ -5,16 +5,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Limits the disk space of the old states that a store keeps for clients. Such a state takes space
-/// because it keeps the versions that are purged after it was taken.
+/// Limits the disk space of the old states that a store keeps for clients. An old state (an open
+/// snapshot of the engine) takes space because it keeps the versions that are purged after it was
+/// taken.
 ///
 /// Together the states may keep as many bytes as the quota allows, and at most as many as the disk
 /// still has room for. A single state is never released because of the quota, since it keeps no
 /// more than the store had when the state was taken.
 ///
-/// Only the node loop may use it.
+/// Only the node loop may use this class.
 public final class HeldStates {
-  /// What a state is held for. States are given up in the order of these constants.
+  /// The purpose for which an old state is held. When space is short, states are released in the
+  /// order of these constants.
   public enum Use {
     WATCH,
     READ,
@@ -25,7 +27,7 @@ public final class HeldStates {
   /// the disk's reserve divided by this number.
   private static final int RESERVE_PART = 4;
 
-  /// One state, with the sizes at the time when it was taken.
+  /// One held state, with the sizes of the store and the disk at the time when the state was taken.
   public final class Hold {
     private final long purgedBytes = account.sizes().purged();
     private final long storeBytes = space.bytesInUse();
@@ -38,7 +40,7 @@ public final class HeldStates {
       this.giveUp = giveUp;
     }
 
-    /// The state is no longer held. May be called repeatedly.
+    /// Records that the state is no longer held. This method may be called repeatedly.
     public void end() {
       holds.remove(this);
     }
@@ -48,7 +50,7 @@ public final class HeldStates {
   private final StoreSpace space;
   private final DiskRoom disk;
 
-  /// The oldest first.
+  /// The states that are being held, the oldest first.
   private final List<Hold> holds = new ArrayList<>();
 
   public HeldStates(SpaceAccount account, StoreSpace space, DiskRoom disk) {
@@ -57,7 +59,7 @@ public final class HeldStates {
     this.disk = disk;
   }
 
-  /// Counts a state that was just taken.
+  /// Registers a state that was just taken, so that it counts towards the limits.
   ///
   /// @param giveUp has to release the state. Only [#limit] calls it
   public Hold add(Use use, Runnable giveUp) {
@@ -66,10 +68,11 @@ public final class HeldStates {
     return hold;
   }
 
-  /// Releases states until the others are within the limits. Call it about once a second.
+  /// Releases held states until the remaining ones are within the limits. Call this method about
+  /// once a second.
   ///
-  /// @param quotaBytes negative: no quota
-  /// @param slackBytes the dead space in files of values that does not count
+  /// @param quotaBytes the group's quota; negative if there is none
+  /// @param slackBytes the amount of dead space in value files that does not count
   public void limit(long quotaBytes, long slackBytes) {
     // A state also keeps the files that a rewrite has replaced. Only a later measurement shows how
     // many of those files the release of a state has freed, so just one state is released here.

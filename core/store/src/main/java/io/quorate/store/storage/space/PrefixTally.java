@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// Finds the largest prefixes of any depth. A prefix ends with the separator, or is a whole key.
+/// Finds the key prefixes, of any depth, that take the most space. A prefix ends with the
+/// separator, or is a whole key.
 ///
 /// The keys arrive in order, so the sums of a prefix are complete at the first key that lacks the
-/// prefix. So only the prefixes of the last key and the largest complete prefixes have to be kept,
-/// and all sums are still exact.
+/// prefix. Therefore only the prefixes of the last key and the largest complete prefixes have to be
+/// kept, and all sums are still exact.
 public final class PrefixTally {
   /// Keys that agree in this many bytes after the common prefix count as one prefix.
   public static final int MAX_NAME = 256;
@@ -25,13 +26,13 @@ public final class PrefixTally {
     }
   }
 
-  /// Both lists begin with the largest prefix. They omit a prefix if all its versions share one
-  /// longer prefix.
+  /// The total size, and the largest prefixes by bytes and by number of keys. Both lists begin with
+  /// the largest prefix. They omit a prefix if all its versions share one longer prefix.
   ///
-  /// @param byKeys lacks the prefixes with fewer than two keys
+  /// @param byKeys omits the prefixes with fewer than two keys
   public record Result(Size total, List<Size> byBytes, List<Size> byKeys) {}
 
-  /// A prefix that further keys may have.
+  /// A prefix whose sums are still incomplete, because further keys may begin with it.
   private static final class Open {
     final Bytes name;
     long keys;
@@ -52,7 +53,7 @@ public final class PrefixTally {
   private final byte separator;
   private final int limit;
 
-  /// The prefixes of the last key, from the common prefix on.
+  /// The open prefixes of the last key, from the prefix common to all keys to the longest one.
   private final ArrayDeque<Open> path = new ArrayDeque<>();
 
   private final NavigableSet<Size> byBytes =
@@ -60,14 +61,18 @@ public final class PrefixTally {
   private final NavigableSet<Size> byKeys =
       new TreeSet<>(Comparator.comparingLong(Size::keys).reversed().thenComparing(Size::prefix));
 
-  /// @param common the prefix of all keys
-  /// @param limit the length of each list
+  /// Creates an empty tally.
+  ///
+  /// @param common the prefix that all keys share
+  /// @param limit the maximum length of each list in the result
   public PrefixTally(Bytes common, byte separator, int limit) {
     this.separator = separator;
     this.limit = limit;
     path.add(new Open(common));
   }
 
+  /// Adds the size of live data to the prefixes of `key`.
+  ///
   /// @param keys the number of keys to add; 0 if the bytes belong to a key that is counted
   ///   elsewhere
   public void addLive(Bytes key, int keys, long bytes) {

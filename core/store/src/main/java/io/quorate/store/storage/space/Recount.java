@@ -12,9 +12,9 @@ import io.quorate.store.storage.mvcc.VersionSum;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the versions of a store that an earlier release or an import has written. It reads the
-/// index of a snapshot in steps, while the account counts all later changes.
+/// index of a snapshot in steps, while the [SpaceAccount] counts all later changes.
 public final class Recount extends BackgroundJob {
-  /// Entries of the index per step.
+  /// The number of index entries that one step of the recount reads.
   private static final int STEP = 4_096;
 
   private final SharedEngine engine;
@@ -23,7 +23,8 @@ public final class Recount extends BackgroundJob {
 
   private Engine.@Nullable Snapshot snapshot;
 
-  /// Where the next step begins; null at the end.
+  /// The index entry at which the next step of the recount begins; null when the recount is at its
+  /// end.
   private @Nullable Bytes next = Bytes.EMPTY;
 
   /// The versions that this job has counted so far, minus those that the account had already

@@ -24,14 +24,16 @@ public final class RemovalPacer {
   /// number.
   private static final int STEP_PART = 4;
 
-  /// A round frees nothing while a long read keeps the old files. The removal then pauses until the
-  /// space is free, at first for at most this many ticks. Each further round that frees nothing
-  /// makes the pause four times as long, up to [#MAX_PAUSE_TICKS].
+  /// The initial limit on a pause of the removal, in ticks. A round of removals and its rewrite
+  /// free nothing while a long read keeps the old files, and the removal then pauses until the
+  /// space is free. Each further round that frees nothing makes the pause four times as long, up to
+  /// [#MAX_PAUSE_TICKS].
   private static final int MIN_PAUSE_TICKS = 4;
 
   private static final int MAX_PAUSE_TICKS = 64;
 
-  /// The first and the last key that a round has removed.
+  /// The first and the last key that were removed since the last rewrite. They bound the range that
+  /// the engine rewrites next.
   private record Span(Bytes first, Bytes last) {
     Span join(Span other) {
       return new Span(
@@ -49,7 +51,7 @@ public final class RemovalPacer {
   private long markerBytes;
   private long freeBeforeRound;
 
-  /// The number of spans that the engine is rewriting.
+  /// The number of key ranges that the engine is currently rewriting.
   private int rewrites;
 
   private int pauseTicks = MIN_PAUSE_TICKS;
@@ -66,7 +68,7 @@ public final class RemovalPacer {
     return disk.hasRoom() ? usual : Math.clamp(disk.shareOf(Purpose.MARKERS) / STEP_PART, 1, usual);
   }
 
-  /// Runs a step at once, unless the removal pauses.
+  /// Runs a step of the removal at once or, if the removal is paused, when the pause ends.
   public void whenReady(Runnable step) {
     if (ticksLeft == 0) {
       step.run();
@@ -75,7 +77,8 @@ public final class RemovalPacer {
     }
   }
 
-  /// A step has written its batch.
+  /// Counts the tombstones in a batch that a step of the removal has written. If the disk has no
+  /// room and the tombstones have used up their grant, the removal pauses and the rewrite begins.
   public void onWritten(Batch batch) {
     if (disk.hasRoom()) {
       disk.charge(Purpose.MARKERS, 0);
@@ -98,8 +101,8 @@ public final class RemovalPacer {
     markerBytes = 0;
   }
 
-  /// Counts the marker of a removal, and extends the span to rewrite. `REV` is not rewritten,
-  /// because its keys are short, and may be scattered over all its files.
+  /// Counts the tombstone of one removed entry, and extends the key range to rewrite. `REV` is not
+  /// rewritten, because its keys are short, and may be scattered over all its files.
   private void add(Batch.Operation removal) {
     markerBytes += removal.key().length();
     if (removal.family() != Family.REV) {
@@ -107,8 +110,8 @@ public final class RemovalPacer {
     }
   }
 
-  /// Starts the rewrite of a span. A failure is treated like a rewrite that frees nothing: the
-  /// pause grows.
+  /// Starts the engine's rewrite of a key range. A failure is treated like a rewrite that frees
+  /// nothing: the pause of the removal grows.
   private void rewrite(Span span) {
     rewrites++;
     var end = span.last.concat(Bytes.of(new byte[1]));
@@ -121,7 +124,8 @@ public final class RemovalPacer {
         _ -> {});
   }
 
-  /// Called about once a second.
+  /// Ends the pause of the removal once the rewrites are done, and either the space is free again
+  /// or the pause has run out. This is called about once a second.
   public void tick() {
     boolean hasFreed = disk.freeBytes() >= freeBeforeRound;
     if (ticksLeft > 0 && rewrites == 0 && (hasFreed || --ticksLeft == 0)) {
@@ -131,14 +135,14 @@ public final class RemovalPacer {
     }
   }
 
-  /// Whether steps are waiting, and the rounds cannot free any space: a round has freed nothing, or
-  /// too little space is granted to the markers.
+  /// Whether steps of the removal are waiting although pausing for rewrites cannot free any space:
+  /// either the last rewrite has freed nothing, or too little space is granted to the tombstones.
   public boolean isStarved() {
     return !waiters.isEmpty()
         && (pauseTicks > MIN_PAUSE_TICKS || disk.shareOf(Purpose.MARKERS) < STEP_PART);
   }
 
-  /// Runs the steps that wait.
+  /// Ends the pause of the removal, and runs the steps that were waiting.
   public void endPause() {
     ticksLeft = 0;
     var due = List.copyOf(waiters);

@@ -11,13 +11,15 @@ import io.quorate.store.storage.mvcc.VersionSum;
 /// The sizes of the data in an engine. Only the thread that writes to the engine may change them,
 /// because a measurement may read the disk. Any thread may ask for them.
 public final class SpaceAccount {
-  /// The sizes at one moment, in bytes. Those on disk include all writes since their measurement.
+  /// The sizes of an engine's data at one moment, in bytes. The sizes on disk include all writes
+  /// since they were last measured.
   ///
-  /// @param counted meaningless unless `isCounted`
-  /// @param onDisk with dead space, and with `held`
+  /// @param counted the counted size of all versions; meaningless unless `isCounted`
+  /// @param onDisk the size on disk, including dead space and `held`
   /// @param held the size of obsolete files that are kept until a read ends
   /// @param live `onDisk` without the dead space that the engine reports
-  /// @param changed the counted size of all versions that were written or purged since the opening
+  /// @param changed the counted size of all versions that were written or purged since the engine
+  ///   was opened
   /// @param purged the part of `changed` that was purged
   public record Sizes(
       boolean isCounted,
@@ -40,12 +42,15 @@ public final class SpaceAccount {
   private long unmeasuredBytes;
   private long featureLevel;
 
-  /// The sum over all versions if [#isSummed]. Otherwise it lacks those from before the opening.
+  /// The count and total size of the versions. It covers all versions if [#isSummed] is set.
+  /// Otherwise it lacks the versions that were written before the engine was opened.
   private VersionSum sum;
 
   private volatile boolean isSummed;
 
-  /// @param unmeasuredLimit the disk is measured again when this many bytes were written
+  /// Creates the account from the sizes that the engine has stored.
+  ///
+  /// @param unmeasuredLimit the disk is measured again whenever this many bytes have been written
   public SpaceAccount(Engine engine, long unmeasuredLimit) {
     this.engine = engine;
     this.unmeasuredLimit = unmeasuredLimit;
@@ -61,9 +66,9 @@ public final class SpaceAccount {
     return sizes;
   }
 
-  /// Writes a batch together with the new count.
+  /// Writes a batch to the engine, together with the updated counted size.
   ///
-  /// @param versions those that it adds, minus those that it purges
+  /// @param versions the versions that the batch adds, minus those that it purges
   public void write(Batch batch, VersionSum versions) {
     var before = sizes;
     sum = sum.plus(versions);
@@ -123,9 +128,9 @@ public final class SpaceAccount {
     return sum;
   }
 
-  /// Completes the count.
+  /// Completes the counted size with the result of a [Recount].
   ///
-  /// @param missing the versions that the engine had before this account
+  /// @param missing the versions that the engine had before this account was created
   void onCounted(VersionSum missing) {
     var before = sizes;
     sum = sum.plus(missing);

@@ -14,11 +14,14 @@ public final class StoreSpace {
   private final LongSupplier unflushedBytes;
   private final LongSupplier leaseBytes;
 
-  /// [SpaceAccount.Sizes#changed] when space was last reclaimed; negative before the first time.
+  /// The value of [SpaceAccount.Sizes#changed] when space was last reclaimed; negative until space
+  /// is reclaimed for the first time.
   private long changedAtReclaim = -1;
 
   private long purgedAtReclaim;
 
+  /// Creates the view of a store's sizes for the loop.
+  ///
   /// @param unflushedBytes the counted size of the versions that are applied, but not written
   /// @param leaseBytes the counted size of the leases
   public StoreSpace(
@@ -34,8 +37,8 @@ public final class StoreSpace {
     this.leaseBytes = leaseBytes;
   }
 
-  /// Whether the counted size is complete. It is not until the versions that an earlier release has
-  /// written are counted.
+  /// Whether the counted size is complete. It is incomplete until the versions that an earlier
+  /// release has written have been counted.
   public boolean isCounted() {
     return account.sizes().isCounted();
   }
@@ -86,15 +89,16 @@ public final class StoreSpace {
   }
 
   /// The counted size of the versions that were purged since space was last reclaimed; 0 unless it
-  /// is more than a sixteenth of the store plus `slackBytes`. On a disk without room, that is worth
-  /// a rewrite.
+  /// is more than a sixteenth of the store plus `slackBytes`. On a disk without room, that much
+  /// purged data is worth a rewrite.
   public long purgedBytes(long slackBytes) {
     var sizes = account.sizes();
     long purged = sizes.purged() - purgedAtReclaim;
     return purged > sizes.counted() / PURGED_PART + slackBytes ? purged : 0;
   }
 
-  /// The engine begins to reclaim the space of all versions that are purged by now.
+  /// Records that the engine begins to reclaim the space of all versions that have been purged so
+  /// far.
   public void onReclaim() {
     changedAtReclaim = account.sizes().changed();
     purgedAtReclaim = account.sizes().purged();

@@ -25,14 +25,14 @@ final class CachedSpan {
   /// How many versions of each key are kept. Older revisions are read from the engine.
   static final int VERSIONS = 4;
 
-  /// How many of those versions keep their values.
+  /// How many of each key's cached versions also keep their values.
   private static final int VALUES = 2;
 
-  /// Larger values are not cached. They are read from the engine, where the lookup costs little
-  /// compared with copying them.
+  /// The maximum size of a value in a cached span. Larger values are read from the engine, where
+  /// the lookup costs little compared with copying them.
   static final int MAX_VALUE_BYTES = 1 << 10;
 
-  /// A span with very long keys is not cached.
+  /// The maximum size of a cached span in bytes, so a span with very long keys is not cached.
   static final int MAX_BYTES = 1 << 20;
 
   /// The heap use of an instance, in addition to its packed versions.
@@ -42,8 +42,8 @@ final class CachedSpan {
   /// each merge of its arrays counts as one unit.
   private static final int MAX_AGE = 8;
 
-  /// The minutes and merges since the last read. All successive instances of a cached span share
-  /// this counter.
+  /// The number of minutes and merges since the span was last read. All successive instances of a
+  /// cached span share this counter.
   private static final class Age {
     private volatile int value;
   }
@@ -64,10 +64,12 @@ final class CachedSpan {
     this.mergedBytes = earlier == null ? bytes : earlier.mergedBytes;
   }
 
+  /// Creates a cached span from the versions that were read from the engine.
+  ///
   /// @param versions in key order, and the newest version of each key first. If a key has more
   ///   versions than [#VERSIONS], the list must contain at least one of the further versions, so
   ///   that the span knows that it lacks some
-  /// @param compacted no read needs an earlier revision
+  /// @param compacted the compacted revision; no read needs an earlier one
   static CachedSpan of(List<Found> versions, long compacted) {
     return merged(versions, compacted, new Age());
   }
@@ -92,7 +94,8 @@ final class CachedSpan {
     return new CachedSpan(kept, null, age, since);
   }
 
-  /// The span after a flush; null if it is no longer worth its memory.
+  /// Returns this cached span with the changes of a flush added; null if it is no longer worth its
+  /// memory.
   ///
   /// @param changes the last change of each changed key, in key order
   @Nullable CachedSpan after(List<Change> changes, long compacted) {
@@ -112,8 +115,8 @@ final class CachedSpan {
     return next.bytes > MAX_BYTES ? null : next;
   }
 
-  /// Counts a minute or a merge, and returns whether the span stays cached. A concurrent read may
-  /// fail to reset the age, which costs only a scan.
+  /// Adds one unit (a minute or a merge) to the span's age, and returns whether the span stays
+  /// cached. A concurrent read may fail to reset the age, which costs only a scan.
   boolean staysAfterAging() {
     int older = age.value + 1;
     age.value = older;
@@ -124,7 +127,7 @@ final class CachedSpan {
     return bytes;
   }
 
-  /// Whether it has all versions that were live at a revision.
+  /// Whether this cached span has all versions that were live at a revision.
   boolean covers(long revision) {
     return revision >= since;
   }
@@ -145,14 +148,16 @@ final class CachedSpan {
     return live;
   }
 
-  /// In key order, and the newest version of each key first.
+  /// Returns the cached versions in a range, in key order and with the newest version of each key
+  /// first.
   private List<Found> versions(KeyRange range) {
     var versions = new ArrayList<Found>();
     for (var part = this; part != null; part = part.earlier) {
       unpack(part.packed, range, versions);
     }
     if (earlier != null) {
-      versions.sort(Comparator.comparing(Found::key)); // stable, so newer versions stay first
+      // the sort is stable, so newer versions of a key stay first
+      versions.sort(Comparator.comparing(Found::key));
     }
     return versions;
   }

@@ -9,7 +9,7 @@ public record Interval(long min, long max) {
     return new Interval(revision, revision);
   }
 
-  /// The smallest interval that contains both.
+  /// Returns the smallest interval that contains both this interval and `other`.
   Interval with(Interval other) {
     return new Interval(Math.min(min, other.min), Math.max(max, other.max));
   }

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// changes. So a later page of a paginated list gets its count from the count of an earlier page,
 /// by subtracting the keys between the two pages.
 ///
-/// Any thread may use it. Of two concurrent additions one may be lost, which costs only time.
+/// Any thread may use this class. If two threads add a count at the same time, one count may be
+/// lost, which costs only time.
 final class RecentCounts {
   private static final int MAX_COUNTS = 64;
 
-  /// Ranges with longer keys are not remembered.
+  /// The count of a range is not remembered if one of the range's bounds is longer than this many
+  /// bytes.
   private static final int MAX_KEY_BYTES = 1 << 10;
 
   /// The number of live keys in a range at a revision.
@@ -25,11 +27,11 @@ final class RecentCounts {
     }
   }
 
-  /// The latest first.
+  /// The remembered counts, the latest first.
   private volatile List<Count> counts = List.of();
 
-  /// The count of the smallest range that contains this one and has the same end; null if there is
-  /// none.
+  /// Returns the remembered count of the smallest range that contains `range` and has the same end;
+  /// null if there is none.
   @Nullable Count containing(KeyRange range, long revision) {
     return counts.stream()
         .filter(each -> each.endsLike(range, revision) && each.range.contains(range.from()))
@@ -37,7 +39,10 @@ final class RecentCounts {
         .orElse(null);
   }
 
-  /// @param replaced the count of the list's previous page, if any
+  /// Remembers the count of a range at a revision.
+  ///
+  /// @param replaced the count for the previous page of the same list, which is forgotten; null if
+  ///   there is none
   void add(KeyRange range, long revision, long keys, @Nullable Count replaced) {
     var to = range.to();
     if (range.from().length() > MAX_KEY_BYTES || (to != null && to.length() > MAX_KEY_BYTES)) {

@@ -19,7 +19,8 @@ public final class SpanCopy {
   public static final class Writer {
     private final Iterator<Span> spans;
 
-    /// Only the storage worker may call this, because the spans must describe the engine as it is.
+    /// Creates a writer for the current spans. Only the storage worker may call this, because the
+    /// spans must describe the engine as it is.
     public Writer(Spans source) {
       this.spans = source.tree().spans().iterator();
     }
@@ -43,12 +44,14 @@ public final class SpanCopy {
     }
   }
 
-  /// Collects what a [Writer] has written.
+  /// Reads back the spans that a [Writer] has written.
   public static final class Reader {
-    /// The spans so far. The last one has an open end.
+    /// The spans that have been read so far. The last one has an open end.
     private final List<Span> spans = new ArrayList<>();
 
-    /// @throws MalformedException if the span does not follow the one before
+    /// Reads the next span of an image.
+    ///
+    /// @throws MalformedException if the span does not follow the previous one in key order
     public void readNext(WireReader in) throws MalformedException {
       var from = Bytes.of(in.bytes().toArray());
       boolean follows =
@@ -72,7 +75,8 @@ public final class SpanCopy {
       return new Interval(in.varint(), in.varint());
     }
 
-    /// The spans of the new store. If the image had none, they need a scan.
+    /// Returns the spans for the store that received the image. If the image had no spans, they
+    /// have to be built by a scan.
     ///
     /// @param revision the newest revision in the image
     public Spans toSpans(long revision) {

@@ -30,7 +30,8 @@ public final class SpanLoader extends BackgroundJob {
     this.spans = spans;
   }
 
-  /// Call it about once a second.
+  /// Counts the time until the cached spans next age, and starts the job if it has work. Call this
+  /// method about once a second.
   public void tick() {
     seconds += spans.cachedBytes() > 0 ? 1 : 0;
     startIfNeeded();
@@ -86,7 +87,7 @@ public final class SpanLoader extends BackgroundJob {
     return !found.version().isDelete() && found.version().size() <= CachedSpan.MAX_VALUE_BYTES;
   }
 
-  /// Returns the store's part of the budget.
+  /// Stops the job, and gives the store's part of the [SpanBudget] back.
   @Override
   public void stop() {
     super.stop();

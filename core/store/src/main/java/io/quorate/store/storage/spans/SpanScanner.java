@@ -27,7 +27,8 @@ public final class SpanScanner extends BackgroundJob {
   /// How many full spans a step scans.
   private static final int STEP_SPANS = 16;
 
-  /// A step also ends after this many bytes of keys, because a key may be as long as a request.
+  /// A step of the scan also ends after this many bytes of keys, because a key may be as long as a
+  /// request.
   private static final long STEP_BYTES = 1 << 20;
 
   private final SharedEngine engine;
@@ -39,9 +40,12 @@ public final class SpanScanner extends BackgroundJob {
   /// The compaction after which spans were last merged.
   private long merged;
 
-  /// Where loose bounds remain to be tightened; null for nowhere.
+  /// The key range in which revision bounds that are too wide remain to be tightened; null if there
+  /// is none.
   private @Nullable KeyRange loose;
 
+  /// Creates the job that scans the spans of one store.
+  ///
   /// @param spanKeys the number of keys in a new span
   /// @param purged the last compaction whose discarded versions have left the engine
   public SpanScanner(
@@ -130,8 +134,11 @@ public final class SpanScanner extends BackgroundJob {
       this.none = new Summary(0, 0, compacted, Interval.NONE, Interval.NONE, false);
     }
 
-    /// @param toTighten where to tighten loose bounds
-    /// @return where that remains to be done
+    /// Does one step of scanning: it splits unknown and overgrown spans first, and then tightens
+    /// revision bounds that are too wide.
+    ///
+    /// @param toTighten the key range in which to tighten bounds
+    /// @return the part of that range that remains to be done
     Optional<KeyRange> run(Optional<KeyRange> toTighten) {
       var rest = toTighten.orElse(null);
       while (!isOver()) {

@@ -15,15 +15,15 @@ sealed interface SpanTree {
 
   Summary summary();
 
-  /// The number of spans.
+  /// The number of spans in this tree.
   int size();
 
   /// The heap use of the cached spans.
   long cachedBytes();
 
-  /// One span.
+  /// A leaf of the tree, which is one span.
   ///
-  /// @param cached null unless its keys are on the heap
+  /// @param cached the span's keys on the heap; null if the span is not cached
   record Span(KeyRange keys, Summary summary, @Nullable CachedSpan cached) implements SpanTree {
     Span(KeyRange keys, Summary summary) {
       this(keys, summary, null);
@@ -44,7 +44,7 @@ sealed interface SpanTree {
     }
   }
 
-  /// The spans of two trees.
+  /// An inner node of the tree, which joins the spans of two subtrees.
   record Fork(
       SpanTree left, SpanTree right, KeyRange keys, Summary summary, int size, long cachedBytes)
       implements SpanTree {
@@ -59,7 +59,9 @@ sealed interface SpanTree {
     }
   }
 
-  /// @param spans adjacent and in order, at least one
+  /// Builds a balanced tree.
+  ///
+  /// @param spans at least one span. The spans must be adjacent and in key order
   static SpanTree of(List<Span> spans) {
     int half = spans.size() / 2;
     return half == 0
@@ -84,7 +86,8 @@ sealed interface SpanTree {
     }
   }
 
-  /// The live keys of those known spans that lie within a range.
+  /// Counts the live keys of the spans that lie completely within a range and whose summaries are
+  /// known.
   default long liveWithin(KeyRange range) {
     if (!keys().overlaps(range)) {
       return 0;
@@ -98,7 +101,7 @@ sealed interface SpanTree {
 
   /// The first span that overlaps a range and passes a test; null if there is none.
   ///
-  /// @param test must pass for each tree that has such a span
+  /// @param test must also pass for the summary of each subtree that contains a matching span
   default @Nullable Span first(KeyRange range, Predicate<Summary> test) {
     if (!test.test(summary()) || !keys().overlaps(range)) {
       return null;
@@ -112,7 +115,7 @@ sealed interface SpanTree {
     };
   }
 
-  /// The tree after changes.
+  /// Returns a copy of this tree whose summaries and cached spans include the given changes.
   ///
   /// @param changes the last change of each changed key, in key order
   /// @param update changes a cached span, or returns null to drop it
@@ -139,7 +142,8 @@ sealed interface SpanTree {
     };
   }
 
-  /// The tree in which some cached spans that overlap a range are no longer cached.
+  /// Returns a copy of this tree that drops the cached keys of those spans that overlap `range` and
+  /// match `isDropped`.
   default SpanTree uncached(KeyRange range, Predicate<CachedSpan> isDropped) {
     if (cachedBytes() == 0 || !keys().overlaps(range)) {
       return this;
@@ -165,8 +169,8 @@ sealed interface SpanTree {
     return low;
   }
 
-  /// The tree in which some spans replace the span that begins where they do. A subtree is rebuilt
-  /// if one of its sides then has more than three quarters of its spans.
+  /// Returns a copy of this tree in which `parts` replace the span that begins at the same key. A
+  /// subtree is rebuilt if one of its sides then has more than three quarters of its spans.
   default SpanTree split(List<Span> parts) {
     if (!(this instanceof Fork fork)) {
       return of(parts);

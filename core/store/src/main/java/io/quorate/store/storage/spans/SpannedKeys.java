@@ -16,18 +16,19 @@ public final class SpannedKeys extends EngineKeys {
   /// Scanning this many spans is cheaper than remembering a count or tightening bounds.
   private static final int FEW_SPANS = 3;
 
-  /// Reading this many cached keys takes as long as a step of a cursor.
+  /// The number of cached keys whose reading takes as long as one step of an engine's cursor.
   private static final int CACHED_KEYS_PER_STEP = 4;
 
   /// Guides a walk to the keys that a read needs.
   public interface Search {
-    /// Orders parts of the range. The most promising one comes first.
+    /// Returns the order in which to visit the parts of the range. The most promising part comes
+    /// first.
     Comparator<Bounds> order();
 
-    /// Whether a part may have a key that is still needed.
+    /// Whether a part of the range may contain a key that the read still needs.
     boolean mayNeed(Bounds part);
 
-    /// Whether the search gains from tight bounds of revisions.
+    /// Whether the search is faster when the spans' revision bounds are tight.
     boolean usesBounds();
   }
 
@@ -61,9 +62,11 @@ public final class SpannedKeys extends EngineKeys {
   /// A span that has changed after this revision is always scanned.
   private long lastExact = Long.MAX_VALUE;
 
+  /// Creates a reader of a snapshot that uses the given tree of spans.
+  ///
   /// @param newest the revision of the snapshot
-  /// @param tree knows all changes up to that revision
-  /// @param spans learns which spans have slowed a read
+  /// @param tree the spans, which must include all changes up to that revision
+  /// @param spans receives reports of the spans that have slowed a read
   SpannedKeys(
       EngineView snapshot,
       PendingDeletes pending,
@@ -138,7 +141,8 @@ public final class SpannedKeys extends EngineKeys {
     return Keys.count(scan((SpanTree.Span) part, common, revision));
   }
 
-  /// The keys of a range are about to be read. A short read ends here if they are too many.
+  /// Announces that the keys of a range are about to be read. A short read is aborted here if there
+  /// are too many of them.
   ///
   /// @param limit the maximum number of keys that will be read
   public void expectKeys(KeyRange range, long revision, long limit, boolean withValues) {
@@ -148,7 +152,8 @@ public final class SpannedKeys extends EngineKeys {
     }
   }
 
-  /// Counts the keys of those spans that need no scan.
+  /// Returns a lower bound on the number of keys in a range, by counting only the spans that need
+  /// no scan.
   private long atLeast(SpanTree part, KeyRange range, long revision) {
     if (!part.keys().overlaps(range)) {
       return 0;
@@ -160,7 +165,10 @@ public final class SpannedKeys extends EngineKeys {
         : 0;
   }
 
-  /// @param range within the span
+  /// Iterates over the keys of one span at a revision, from the cached span if possible and
+  /// otherwise from the engine.
+  ///
+  /// @param range the keys to read, which must lie within the span
   private Walk scan(SpanTree.Span span, KeyRange range, long revision) {
     var cached = span.cached();
     if (cached == null) {
@@ -220,7 +228,7 @@ public final class SpannedKeys extends EngineKeys {
 
   private record Candidate(SpanTree part, Bounds bounds) {}
 
-  /// A best-first search of the tree.
+  /// A walk that visits the spans of the tree by a best-first search.
   private final class SpanWalk extends AbstractWalk {
     private final KeyRange range;
     private final long revision;

@@ -44,14 +44,17 @@ public final class Spans {
   private SpanBudget budget = new SpanBudget(0);
   private long budgetedBytes;
 
+  /// Creates the spans of a store, at first as one span that covers all keys.
+  ///
   /// @param revision the newest revision in the engine
   public Spans(long revision) {
-    // The first write has revision 2.
+    // A store at revision 1 is empty, because the first write has revision 2.
     var all = new SpanTree.Span(KeyRange.ALL, revision <= 1 ? Summary.EMPTY : Summary.UNKNOWN);
     state = new State(all, revision, all, revision);
   }
 
-  /// The store in a snapshot that was taken before this call.
+  /// Returns a view of the store in an engine snapshot, whose reads use the spans. The snapshot
+  /// must have been taken before this call.
   public StoreView view(EngineView snapshot) {
     var revisions = Meta.revisions(snapshot);
     var now = state;
@@ -62,9 +65,10 @@ public final class Spans {
     return new StoreView(snapshot, keys, revisions);
   }
 
-  /// A memtable is about to be written to the engine.
+  /// Updates the spans for a memtable that is about to be written to the engine.
   ///
-  /// @param deletes its pending deletes. Their keys change without a flush, so they are not cached
+  /// @param deletes the memtable's pending deletes. Their keys change without a flush, so the spans
+  ///   with those keys are dropped from the cache
   public void beforeFlush(Collection<Change> changes, List<PendingDelete> deletes, long revision) {
     deletes.forEach(delete -> uncache(delete.range(), _ -> true));
     long stored = state.revision;
@@ -74,7 +78,7 @@ public final class Spans {
     beforeWrite(changes, revision);
   }
 
-  /// Changes are about to be written to the engine.
+  /// Updates the spans for changes that are about to be written to the engine.
   ///
   /// @param changes the last change of each changed key, in key order
   /// @param revision the engine's newest revision after the write
@@ -96,13 +100,14 @@ public final class Spans {
     budgetedBytes = next.tree.cachedBytes();
   }
 
-  /// Whether the engine is known to store more than this many keys in a range. It needs no read.
+  /// Whether the engine is known to store more than `keys` keys in a range. The answer comes from
+  /// the spans, without a read.
   public boolean hasMoreKeys(KeyRange range, long keys) {
     return state.tree.liveWithin(range) > keys;
   }
 
-  /// Drops the remembered counts. Call it when a revision may have got further changes since it was
-  /// counted.
+  /// Drops the remembered key counts. Call this method when further changes may have been added to
+  /// a revision since its keys were counted.
   public void forgetCounts() {
     counts.clear();
   }
@@ -111,7 +116,7 @@ public final class Spans {
     return state.tree;
   }
 
-  /// @param tree describes the same keys as the present one
+  /// Replaces the tree of spans with another tree, which must describe the same keys.
   void replace(SpanTree tree) {
     long revision = state.revision;
     set(new State(tree, revision, tree, revision));
@@ -121,9 +126,9 @@ public final class Spans {
     compacted = revision;
   }
 
-  // Cached spans
+  // The methods below manage the spans that are cached on the heap.
 
-  /// Sets the memory budget. Without one, no span is cached.
+  /// Sets the memory budget for cached spans. Without a budget, no span is cached.
   public synchronized void useBudget(SpanBudget other) {
     budget.add(-budgetedBytes);
     budget = other;
@@ -147,7 +152,8 @@ public final class Spans {
     return newest > lastSplit;
   }
 
-  /// A read has scanned a span that is worth caching.
+  /// Asks for a span that a read has scanned to be cached. The request is ignored if the budget has
+  /// no room.
   synchronized void want(SpanTree.Span span) {
     if (budget.admitsMore(budgetedBytes)) {
       wanted.add(span.keys().from());
@@ -158,7 +164,7 @@ public final class Spans {
     return !wanted.isEmpty();
   }
 
-  /// A key of each of the next spans to cache.
+  /// Takes up to `most` spans from those that wait to be cached, and returns a key of each.
   synchronized List<Bytes> takeWanted(int most) {
     if (!budget.admitsMore(budgetedBytes)) {
       wanted.clear();
@@ -170,7 +176,7 @@ public final class Spans {
     return keys;
   }
 
-  /// @param span replaces the span with the same keys
+  /// Puts a span with cached keys into the tree, in place of the span with the same key range.
   void cache(SpanTree.Span span) {
     replace(tree().split(List.of(span)));
   }
@@ -179,13 +185,14 @@ public final class Spans {
     replace(tree().uncached(range, isDropped));
   }
 
-  // Loose bounds
+  // The methods below track where loose (too wide) revision bounds have slowed a read.
 
   void onLoose(KeyRange range) {
     loose = range;
   }
 
-  /// The last range in which loose bounds have slowed a read; null if there is none.
+  /// The last range in which loose (too wide) revision bounds have slowed a read; null if there is
+  /// none.
   @Nullable KeyRange loose() {
     return loose;
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param live the number of live keys
 /// @param weight an upper bound for the number of keys that a scan passes, including deleted ones.
 ///   For several spans, the largest of their weights
-/// @param stableSince no key was created or deleted after this revision
+/// @param stableSince the revision after which no key was created or deleted
 /// @param create bounds of the revisions that created the live keys
 /// @param mod bounds of the revisions that last changed them
 /// @param isLoose whether the bounds may be wider than necessary, because the key that set a bound
@@ -17,13 +17,13 @@ record Summary(
     long live, long weight, long stableSince, Interval create, Interval mod, boolean isLoose) {
   static final Summary EMPTY = new Summary(0, 0, 0, Interval.NONE, Interval.NONE, false);
 
-  /// A span that was never scanned. It is exact at no revision.
+  /// The summary of a span that was never scanned. It is not exact at any revision.
   static final Summary UNKNOWN =
       new Summary(0, Long.MAX_VALUE, Long.MAX_VALUE, Interval.ALL, Interval.ALL, false);
 
   /// The summary of one key.
   ///
-  /// @param last its last change
+  /// @param last the key's last change
   static Summary of(Version last) {
     return last.isDelete()
         ? new Summary(0, 1, last.mod(), Interval.NONE, Interval.NONE, false)
@@ -35,7 +35,7 @@ record Summary(
     return stableSince != Long.MAX_VALUE;
   }
 
-  /// Whether the live keys at a revision are those that are counted here.
+  /// Whether the keys that were live at a revision are exactly those that this summary counts.
   boolean isExactAt(long revision) {
     return stableSince <= revision;
   }
@@ -60,7 +60,8 @@ record Summary(
         isLoose || other.isLoose);
   }
 
-  /// What remains of this span if some of its keys move to other spans.
+  /// Returns the summary of what remains of this span after some of its keys have moved to other
+  /// spans.
   Summary without(long liveKeys, long allKeys) {
     return isKnown()
         ? new Summary(live - liveKeys, weight - allKeys, stableSince, create, mod, true)

@@ -14,9 +14,9 @@
 /// A span that a read has scanned becomes a [CachedSpan], if the node's [SpanBudget] has room.
 /// [SpanLoader] reads it once, and each flush then adds its changes.
 ///
-/// The tree is derived from the engine and never stored. It changes only the cost of a read, so
-/// replicas need not agree on it. [Spans] keeps it current, and [SpanScanner] builds it in the
-/// background after a start. An image brings the tree of its sender: see [SpanCopy].
+/// The tree of spans is derived from the engine and never stored. It changes only the cost of a
+/// read, so replicas need not agree on it. [Spans] keeps it current, and [SpanScanner] builds it in
+/// the background after a start. An image brings the tree of its sender: see [SpanCopy].
 @NullMarked
 package io.quorate.store.storage.spans;
 

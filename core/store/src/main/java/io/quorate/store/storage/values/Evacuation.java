@@ -11,12 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the live values of a file to another one, in steps. After a crash it starts again, and
-/// skips the values that it has already copied, because they are dead in the old file.
+/// Copies the live values of a value file to another file, in steps. After a crash the copying
+/// starts again, and skips the values that were already copied, because they are dead in the old
+/// file.
 ///
-/// It walks over the file's records. If a damaged length field ends that walk, it searches all of
-/// `REV` for the remaining pointers into the file. So damage stops the node only if it is in a live
-/// value.
+/// The evacuation walks over the file's records. If a damaged length field ends that walk, it
+/// searches all of `REV` for the remaining pointers into the file. So damage stops the node only if
+/// it is in a live value.
 final class Evacuation {
   /// How many entries of `REV` a step of the search looks at.
   private static final int SEARCH_STEP = 4_096;
@@ -28,7 +29,8 @@ final class Evacuation {
   private final List<Pointer> pointers = new ArrayList<>();
   private long position;
 
-  /// Where the search continues; null during the walk.
+  /// The key of `REV` at which the search for pointers into the file continues; null while the
+  /// evacuation still walks over the file's records.
   private @Nullable Bytes searchFrom;
 
   Evacuation(Engine engine, ValueFiles files, long file) {
@@ -46,6 +48,8 @@ final class Evacuation {
     return !files.isLive(file);
   }
 
+  /// Copies the next live values out of the file.
+  ///
   /// @param bytes how much of the file to read; more if one value is larger
   void step(int bytes) {
     if (searchFrom == null) {
@@ -74,7 +78,8 @@ final class Evacuation {
       if (place.equals(Pointer.in(stored.next()))) {
         var key = Records.key(record).compact();
         if (!Records.isIntact(record, key)) {
-          throw place.damage(engine.folder()); // the copy would get a valid checksum
+          // a copy would hide the damage behind a valid checksum
+          throw place.damage(engine.folder());
         }
         live.add(new Value(key, Records.value(record)));
         pointers.add(place);

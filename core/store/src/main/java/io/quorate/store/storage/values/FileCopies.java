@@ -5,9 +5,10 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.store.storage.engine.Folder;
 
-/// Writes the files of an image to an empty folder, one after another.
+/// Writes the files that an image carries to an empty folder, one after another.
 public final class FileCopies {
-  /// Bytes are collected up to the size of this many appends, because each write needs an fsync.
+  /// Received bytes are buffered until they reach the size of this many appends to a value file,
+  /// because each write needs an fsync.
   private static final int APPENDS = 8;
 
   private final Folder folder;
@@ -59,12 +60,12 @@ public final class FileCopies {
     }
   }
 
-  /// The bytes that the next [#flush] writes.
+  /// The number of buffered bytes, which the next [#flush] writes.
   public long bufferedBytes() {
     return collected.length();
   }
 
-  /// Makes all bytes durable.
+  /// Writes the buffered bytes to their file, and makes them durable.
   public void flush() {
     if (collected.length() > 0) {
       var bytes = Bytes.of(collected.array(), 0, collected.length());

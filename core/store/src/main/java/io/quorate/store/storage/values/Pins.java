@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Keeps a file until all reads that may have a pointer to it have ended.
+/// Keeps a value file from being deleted until all reads that may have a pointer to it have ended.
 ///
 /// A read can have pointers only to files that were live when the read began, or later. A read of a
 /// fixed state has no pointers to files that were created after that state, so it keeps at most the
 /// files that the store had at that time.
 final class Pins {
-  /// A read that is under way.
+  /// The registration of a read that is under way. It keeps the value files that the read may need.
   final class Pin {
-    /// How many times files had been retired when the read began.
+    /// How many times value files had been retired (marked for deletion) when the read began.
     private final long begunAt;
 
     private long lastFile = Long.MAX_VALUE;
@@ -39,6 +39,8 @@ final class Pins {
     }
   }
 
+  /// A value file without live values, which is deleted once no read needs it.
+  ///
   /// @param retiredAt how many times files had been retired before this file was
   private record Retired(long file, long bytes, long retiredAt) {}
 
@@ -47,13 +49,16 @@ final class Pins {
   private long retirements;
   private boolean mayHaveFreeFiles;
 
-  /// Called on any thread, before a pointer is read.
+  /// Registers a read, which must happen before the read fetches any pointer. Any thread may call
+  /// this method.
   synchronized Pin pin() {
     var pin = new Pin(retirements);
     pins.add(pin);
     return pin;
   }
 
+  /// Marks value files for deletion as soon as the reads under way have ended.
+  ///
   /// @param files the lengths of the retired files, by number. A read that begins after this call
   ///   finds no pointer to them
   synchronized void retire(Map<Long, Long> files) {
@@ -80,7 +85,7 @@ final class Pins {
         .noneMatch(pin -> pin.begunAt <= file.retiredAt && file.file <= pin.lastFile);
   }
 
-  /// The length of the retired files.
+  /// The total length of the value files that are marked for deletion, but still kept.
   synchronized long heldBytes() {
     return retired.stream().mapToLong(Retired::bytes).sum();
   }

@@ -8,16 +8,17 @@ import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Folder;
 import org.jspecify.annotations.Nullable;
 
-/// The place of a record in a file. Its encoding begins with 00, which no protobuf message does. A
-/// last byte 01 marks a change that has created its key. That mark is optional: versions up to
-/// 0.7.0 neither write nor read it.
+/// The location of a record in a value file. The encoding of a pointer begins with 00, which no
+/// protobuf message does. A final byte 01 marks a change that has created its key. That byte is
+/// optional: versions up to 0.7.0 neither write nor read it.
 ///
 /// @param length the length of the whole record
 record Pointer(long file, long position, int length) {
   private static final int MAX_LENGTH = 32;
   private static final int CREATION = 1;
 
-  /// Decodes an entry of `REV`; null if the entry is missing, or holds the value itself.
+  /// Decodes the pointer in an entry of `REV`; null if the entry is missing, or holds the value
+  /// itself.
   static @Nullable Pointer in(@Nullable Bytes stored) {
     return stored != null && isPointer(stored) ? decode(new WireReader(stored.from(1))) : null;
   }
@@ -26,7 +27,7 @@ record Pointer(long file, long position, int length) {
     return !stored.isEmpty() && stored.at(0) == 0;
   }
 
-  /// Whether an entry of `REV` is a pointer with the mark of a creation.
+  /// Whether an entry of `REV` is a pointer that is marked as the creation of its key.
   static boolean marksCreation(Bytes stored) {
     if (!isPointer(stored)) {
       return false;
@@ -60,11 +61,13 @@ record Pointer(long file, long position, int length) {
     return length - Records.HEAD;
   }
 
-  /// The first bytes of the value, unchecked.
+  /// Reads the first bytes of the value from its file, without verifying the checksum.
   Bytes readHead(int bytes, Folder folder) {
     return folder.read(ValueFiles.nameOf(file), position + Records.HEAD, bytes);
   }
 
+  /// Returns the part of the file that has to be read for this record.
+  ///
   /// @param place the buffer for the value. Unless it has the right length, the value gets a new
   ///   array
   Folder.Extent extent(Bytes place) {
@@ -73,12 +76,14 @@ record Pointer(long file, long position, int length) {
     return new Folder.Extent(ValueFiles.nameOf(file), position, Records.HEAD, body);
   }
 
+  /// Reads the value that this pointer refers to, and verifies it.
+  ///
   /// @throws EngineException if the record is damaged, or belongs to another key
   Bytes read(Bytes key, Folder folder) {
     return valueIn(folder.read(ValueFiles.nameOf(file), position, length), key, folder);
   }
 
-  /// Like [#read], for a record that the caller has read.
+  /// Verifies a record that the caller has already read, and returns its value, like [#read].
   Bytes valueIn(Bytes record, Bytes key, Folder folder) {
     var value = Records.intactValue(record, key);
     if (value == null) {

@@ -3,8 +3,8 @@ package io.quorate.store.storage.values;
 import io.quorate.base.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers where values are, so that a read needs no lookup in the inner engine. All stores of a
-/// node share it, and any thread may use it.
+/// Remembers where values are in the value files, so that a read needs no lookup in the inner
+/// engine. All stores of a node share it, and any thread may use it.
 ///
 /// Its answers are only hints: the reader checks the key and the checksum of the record there. So
 /// entries may be outdated, lost, or torn by concurrent writes, and need no lock.
@@ -23,10 +23,12 @@ public final class PointerCache {
   private final int maxBuckets;
   private volatile long[] words;
 
-  /// About how many entries are in use.
+  /// The approximate number of entries of the table that are in use.
   private int entries;
 
-  /// @param capacityBytes the most that the table may take. A value needs 16 bytes
+  /// Creates an empty cache, whose table grows as needed.
+  ///
+  /// @param capacityBytes the maximum size of the table. Each cached pointer needs 16 bytes
   public PointerCache(long capacityBytes) {
     maxBuckets = Math.clamp(capacityBytes / (BUCKET_WORDS * Long.BYTES), 1, MAX_BUCKETS);
     words = new long[BUCKET_WORDS * Math.min(maxBuckets, FIRST_BUCKETS)];
@@ -37,12 +39,12 @@ public final class PointerCache {
     return new PointerCache(SMALL_BYTES).of(0);
   }
 
-  /// The entries of the store of a group.
+  /// Returns the part of this cache that holds the pointers of one group's store.
   public Part of(int group) {
     return new Part(group);
   }
 
-  /// See [PointerCache#of].
+  /// The part of the cache that holds the pointers of one group's store: see [PointerCache#of].
   public final class Part {
     private final int group;
 
@@ -100,7 +102,8 @@ public final class PointerCache {
     return BUCKET_WORDS * (int) ((Integer.toUnsignedLong(hash) * buckets) >>> Integer.SIZE);
   }
 
-  /// The index of the entry with a hash, otherwise of a free one; -1 if the bucket is full.
+  /// Returns the index of the entry with this hash or, if there is none, of a free entry in its
+  /// bucket; -1 if the bucket is full.
   private static int find(long[] table, int hash) {
     int first = bucket(table, hash);
     int free = -1;
@@ -114,7 +117,8 @@ public final class PointerCache {
     return free;
   }
 
-  /// @return whether it took a free entry
+  /// Stores an entry in the table, and returns whether it took a free slot instead of replacing
+  /// another entry.
   private static boolean insert(long[] table, long name, long place) {
     int hash = (int) (name >>> Integer.SIZE);
     int at = find(table, hash);
@@ -129,7 +133,7 @@ public final class PointerCache {
 
   private synchronized void grow(long[] full) {
     if (words.length > full.length) {
-      return; // another thread was first
+      return; // another thread has already grown the table
     }
     var larger = new long[Math.min(2 * full.length, BUCKET_WORDS * maxBuckets)];
     for (int at = 0; at < full.length; at += 2) {
@@ -140,7 +144,7 @@ public final class PointerCache {
     words = larger;
   }
 
-  /// The size of the table now.
+  /// The current size of the hash table, in bytes.
   long bytes() {
     return (long) Long.BYTES * words.length;
   }

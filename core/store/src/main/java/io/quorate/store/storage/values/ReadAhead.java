@@ -3,17 +3,19 @@ package io.quorate.store.storage.values;
 import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Folder;
 
-/// Reads the records for one scan of `REV`. They mostly follow each other in their files, so one
-/// read fetches many. A record shares its array with its neighbours, so the scan must not keep it.
+/// Reads the records of value files for one scan of `REV`. The records mostly follow each other in
+/// their files, so one read fetches many of them. A record shares its array with its neighbours, so
+/// the scan must not keep a record.
 final class ReadAhead {
   private static final int BYTES = 128 << 10;
 
-  /// Reading this many bytes in vain takes about as long as a read of its own.
+  /// The largest gap between two records that the read-ahead still treats as sequential. Reading
+  /// this many unneeded bytes takes about as long as a separate read.
   private static final int MAX_GAP = 16 << 10;
 
   private final Folder folder;
 
-  // The bytes of the last read, and their place.
+  // These fields hold the bytes of the last read, and the file and offset that they came from.
   private Bytes bytes = Bytes.EMPTY;
   private long file = -1;
   private long start;
@@ -22,7 +24,8 @@ final class ReadAhead {
     this.folder = folder;
   }
 
-  /// The bytes of a record; fewer if its file is too short.
+  /// Returns the bytes of the record that a pointer refers to, or fewer bytes if its file is too
+  /// short.
   Bytes record(Pointer pointer) {
     long offset = pointer.position() - start;
     int length = pointer.length();

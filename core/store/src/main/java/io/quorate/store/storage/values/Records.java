@@ -47,7 +47,8 @@ final class Records {
     return record.slice(at, Integer.BYTES).asByteBuffer().getInt();
   }
 
-  /// The length of the record with which these bytes begin. They must include its head.
+  /// Returns the length of the record that begins with these bytes, which must include the record's
+  /// head.
   static long length(Bytes start) {
     return HEAD + Integer.toUnsignedLong(number(start, LENGTH));
   }
@@ -55,7 +56,7 @@ final class Records {
   /// The records of a file from a position on; none if no whole record begins there.
   ///
   /// @param end the length of the file
-  /// @param bytes how much of it to read; more if the first record is larger
+  /// @param bytes how much of the file to read; more if the first record is larger
   static List<Bytes> read(Folder folder, long file, long position, long end, int bytes) {
     var name = ValueFiles.nameOf(file);
     long left = Math.min(end - position, Integer.MAX_VALUE);
@@ -90,7 +91,8 @@ final class Records {
     return record.length() >= HEAD && isIntact(record.slice(0, HEAD), value(record), key);
   }
 
-  /// The same for a record in two parts.
+  /// Whether a separately read head and value form exactly one undamaged record, which has this
+  /// key.
   static boolean isIntact(Bytes head, Bytes value, Bytes key) {
     return head.length() == HEAD
         && length(head) - HEAD == value.length()

@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 /// A snapshot of a [ValueLog] as it is stored: its files, and the entries of the inner engine.
 ///
 /// A copy must not spread damage, so each record is checked as it is read. A file may have a torn
-/// end or a damaged dead record, which do no harm. The records after such a place cannot be checked
+/// end or a damaged dead record, which do no harm. The records after the damage cannot be checked
 /// in sequence, so [#check] reads each live value among them through its pointer.
 public final class StoredState {
-  /// The next bytes of a file.
+  /// The next bytes of a value file.
   public record FilePart(long file, List<Bytes> bytes) {}
 
   private final EngineView entries;
   private final Folder folder;
 
-  /// The files that are not completely read.
+  /// The value files that have not been read completely yet, by number.
   private final TreeMap<Long, Meta.ValueFile> unread;
 
   /// For each file with damage, the position of the first record that is not intact.
@@ -30,7 +30,8 @@ public final class StoredState {
 
   private long position;
 
-  /// @param snapshot of a [ValueLog]. It has to stay open
+  /// Creates the stored state from a snapshot of a [ValueLog]. The snapshot has to stay open while
+  /// this object is used.
   public StoredState(Engine.Snapshot snapshot) {
     var ofLog = (ValueView.OfSnapshot) snapshot;
     this.entries = ofLog.inner();
@@ -43,7 +44,8 @@ public final class StoredState {
     return entries;
   }
 
-  /// Reads about this many bytes of the files, in their order; null after the last file.
+  /// Reads the next part of the value files, of about `bytes` bytes, in the order of the files;
+  /// null after the last file.
   public @Nullable FilePart nextPart(int bytes) {
     var first = unread.firstEntry();
     if (first == null) {
@@ -85,7 +87,7 @@ public final class StoredState {
 
   /// Checks the value of an entry of `REV`, after all files were read.
   ///
-  /// @throws io.quorate.store.storage.engine.EngineException if it is damaged
+  /// @throws io.quorate.store.storage.engine.EngineException if the value is damaged
   public void check(Bytes key, Bytes stored) {
     var pointer = isIntact() ? null : Pointer.in(stored);
     if (pointer != null

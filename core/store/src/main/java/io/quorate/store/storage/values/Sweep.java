@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Moves large values from the inner engine to files, in steps. It ends at the revision that was
-/// the newest at its start.
+/// Moves large values from the inner engine to value files, in steps. A sweep ends at the revision
+/// that was the newest when it started.
 final class Sweep {
-  /// How many entries a step looks at.
+  /// The maximum number of entries of `REV` that one step of the sweep examines.
   private static final int STEP = 4_096;
 
   private final Engine engine;
@@ -23,9 +23,11 @@ final class Sweep {
   private final BooleanSupplier hasRoom;
   private final Bytes end;
 
-  /// Null at the end.
+  /// The key of `REV` at which the next step begins; null when the sweep is done.
   private @Nullable Bytes next;
 
+  /// Begins a sweep at the key `from` of `REV`.
+  ///
   /// @param hasRoom the sweep ends early once this is false
   Sweep(
       Engine engine, ValueFiles files, ValueLog.Sizes sizes, Bytes from, BooleanSupplier hasRoom) {
@@ -41,7 +43,7 @@ final class Sweep {
     return next == null;
   }
 
-  /// @return the size of the values that it has moved
+  /// Moves the next large values to a value file, and returns their total size.
   long step() {
     if (next == null || !hasRoom.getAsBoolean()) {
       next = null;

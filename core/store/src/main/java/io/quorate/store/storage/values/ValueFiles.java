@@ -24,15 +24,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// The files of a store, and how much of each is live. Every change also goes into a batch, which
-/// the caller has to write next. Only the thread that writes to the engine may change them.
+/// The value files of a store, and how much of each is live. Every change also goes into a batch,
+/// which the caller has to write next. Only the thread that writes to the engine may change the
+/// files.
 final class ValueFiles {
   private static final String SUFFIX = ".values";
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})" + Pattern.quote(SUFFIX));
 
-  /// Files are evacuated, the emptiest one first, while more than a quarter of their total size is
-  /// dead. The limit applies to the total, because evacuating each file as soon as a quarter of it
-  /// is dead would copy three bytes for each byte freed.
+  /// Value files are evacuated (their live values are copied to another file), the emptiest one
+  /// first, while more than a quarter of their total size is dead. The limit applies to the total,
+  /// because evacuating each file as soon as a quarter of it is dead would copy three bytes for
+  /// each byte freed.
   private static final int DEAD_PART = 4;
 
   /// A file that is still growing is evacuated only once it has reached the full length of a file
@@ -55,7 +57,7 @@ final class ValueFiles {
   private final TreeMap<Long, ValueFile> files;
   private final PointerCache.Part cache;
 
-  /// The keys of [#files], for other threads.
+  /// The numbers of the files in [#files], in an array that other threads may read.
   private volatile long[] live = {};
 
   private final TreeSet<Long> due = new TreeSet<>();
@@ -65,12 +67,14 @@ final class ValueFiles {
 
   private final Map<Tail, Long> tails = new EnumMap<>(Tail.class);
 
-  /// The highest number of a file.
+  /// The highest number that a value file has been given.
   private volatile long last;
 
   private volatile long bytes;
   private volatile long liveBytes;
 
+  /// Loads the list of value files from the engine, and compares it with the files in the folder.
+  ///
   /// @throws EngineException if a file is missing or too short
   ValueFiles(Engine engine, long fileBytes, PointerCache.Part cache) {
     requireAll(engine);
@@ -86,7 +90,8 @@ final class ValueFiles {
       }
     }
     last = present.isEmpty() ? 0 : present.last();
-    // After a crash, a file may be longer than the engine has recorded. The rest is dead.
+    // After a crash, a file may be longer than the engine has recorded. The excess bytes count as
+    // dead.
     files.replaceAll(
         (number, stored) -> new ValueFile(folder.length(nameOf(number)), stored.live()));
     files.forEach((number, file) -> count(number, ValueFile.EMPTY, file));
@@ -153,7 +158,8 @@ final class ValueFiles {
     return number;
   }
 
-  /// Notes that a batch removes or replaces these pointers.
+  /// Counts the values of these pointers as dead, because the batch removes or replaces the
+  /// pointers.
   void release(List<Pointer> pointers, Batch batch) {
     var released = new TreeMap<Long, Long>();
     pointers.forEach(each -> released.merge(each.file(), (long) each.length(), Long::sum));
@@ -193,12 +199,12 @@ final class ValueFiles {
     }
   }
 
-  /// Ends the appends to a file.
+  /// Seals a value file, so that nothing more is appended to it.
   void seal(long number) {
     tails.values().remove(number);
   }
 
-  /// The highest number of a file. Any thread may ask.
+  /// Returns the highest number that a value file has been given. Any thread may call this method.
   long last() {
     return last;
   }
@@ -221,7 +227,7 @@ final class ValueFiles {
     return files.getOrDefault(number, ValueFile.EMPTY).live();
   }
 
-  /// The files that are worth an evacuation now.
+  /// Returns the value files that now have enough dead space to be worth an [Evacuation].
   Set<Long> due() {
     return bytes - liveBytes > bytes / DEAD_PART ? due : Collections.emptySortedSet();
   }
@@ -247,19 +253,20 @@ final class ValueFiles {
     return unused.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Hands over the files without live values: their lengths by number.
+  /// Removes the files without live values from this object, and returns their lengths by file
+  /// number.
   Map<Long, Long> takeUnused() {
     var taken = new TreeMap<>(unused);
     unused.clear();
     return taken;
   }
 
-  /// The length of all files that have live values. Any thread may ask.
+  /// Returns the total length of all files that have live values. Any thread may call this method.
   long bytes() {
     return bytes;
   }
 
-  /// The live bytes in all files. Any thread may ask.
+  /// Returns the total size of the live values in all files. Any thread may call this method.
   long liveBytes() {
     return liveBytes;
   }

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// An engine that wraps an inner engine, and keeps the large values in files instead. A key of
 /// `REV` may be put only once, and its value must not begin with 00.
 public final class ValueLog extends ValueView implements Engine {
-  /// @param valueBytes smaller values stay in the inner engine
+  /// The sizes that decide which values go to value files, and how those files are written.
+  ///
+  /// @param valueBytes values smaller than this stay in the inner engine
   /// @param appendBytes the least size of large values for which an append to a file is worth its
   ///   fsync
   /// @param fileBytes a file ends after this length
@@ -33,7 +35,8 @@ public final class ValueLog extends ValueView implements Engine {
       this(valueBytes, appendBytes, fileBytes, DiskRoom.UNLIMITED);
     }
 
-    /// These sizes for the files on a disk.
+    /// Returns these sizes adapted to a disk, whose space for copying values may limit the length
+    /// of a file.
     public Sizes on(DiskRoom other) {
       long part = other.grantOf(DiskRoom.Purpose.VALUE_COPY);
       return new Sizes(
@@ -62,18 +65,19 @@ public final class ValueLog extends ValueView implements Engine {
   private final ValueFiles files;
   private boolean isEnabled;
 
-  /// The first key of the large values that wait for a sweep; null if there are none.
+  /// The first `REV` key of the large values that wait for a [Sweep] to move them to a file; null
+  /// if there are none.
   private @Nullable Bytes firstUnswept;
 
   private long unsweptBytes;
 
-  /// What sweeps have moved since the last sync.
+  /// The size of the values that sweeps have moved to files since the last sync.
   private volatile long sweptBytes;
 
   private @Nullable Sweep sweep;
   private @Nullable Evacuation evacuation;
 
-  /// How much evacuations have to read to keep up with the writes.
+  /// The number of bytes that evacuations still have to read to keep up with the writes.
   private long owedBytes;
 
   /// The files that a defragmentation has yet to evacuate.
@@ -85,18 +89,23 @@ public final class ValueLog extends ValueView implements Engine {
   /// The fewest live bytes in any file that is due for evacuation; `Long.MAX_VALUE` if none is due.
   private volatile long nextCopyBytes = Long.MAX_VALUE;
 
+  /// Checks that all value files that the engine lists are present and complete.
+  ///
   /// @throws io.quorate.store.storage.engine.EngineException if a file is missing or too short
   public static void requireFiles(Engine engine) {
     ValueFiles.requireAll(engine);
   }
 
+  /// Wraps an inner engine, after recording or checking its format version.
+  ///
   /// @throws io.quorate.journal.FormatException if this version does not support the store
   public static ValueLog open(Engine engine, Sizes sizes, PointerCache.Part cache) {
     Meta.claim(engine);
     return openUnclaimed(engine, sizes, cache);
   }
 
-  /// Like [#open], but writes nothing. So [Meta#claim] has to come before the first write.
+  /// Opens a value log like [#open], but writes nothing. The caller therefore has to call
+  /// [Meta#claim] before the first write.
   public static ValueLog openUnclaimed(Engine engine, Sizes sizes, PointerCache.Part cache) {
     var files = new ValueFiles(engine, sizes.fileBytes, cache);
     return new ValueLog(engine, sizes, new Sources(engine.folder(), files, cache, new Pins()));
@@ -171,7 +180,7 @@ public final class ValueLog extends ValueView implements Engine {
     return pointers;
   }
 
-  // Work in the background
+  // The methods below do the background work: sweeps, evacuations, and the deletion of files.
 
   private void noteWork() {
     nextCopyBytes = files.due().stream().mapToLong(files::liveBytes).min().orElse(Long.MAX_VALUE);
@@ -195,8 +204,9 @@ public final class ValueLog extends ValueView implements Engine {
         || engine.needsTidying();
   }
 
-  /// Evacuations and sweeps both take a step, so that neither starves the other. Evacuations take
-  /// more steps to keep up with the writes, which then wait for them.
+  /// Does one step of background work. An [Evacuation] and a [Sweep] each take a step, so that
+  /// neither starves the other. Evacuations take more steps if they have to keep up with the
+  /// writes, and the writes then wait for them.
   @Override
   public void tidy() {
     boolean hasEvacuated = evacuate();
@@ -230,7 +240,7 @@ public final class ValueLog extends ValueView implements Engine {
   private boolean evacuate() {
     toDefragment.removeIf(file -> !fits(file));
     if (evacuation != null && !fits(evacuation.file())) {
-      evacuation = null; // other writes have taken the space
+      evacuation = null; // other writes have taken the disk space that the evacuation needs
     }
     if (evacuation == null && !toDefragment.isEmpty()) {
       evacuation = new Evacuation(engine, files, toDefragment.remove());
@@ -257,8 +267,8 @@ public final class ValueLog extends ValueView implements Engine {
     return files.liveBytes(file) < sizes.disk.rewritableBytes();
   }
 
-  /// Takes a step of a sweep, and returns whether there was something to do. As in [#evacuate],
-  /// none starts while a defragmentation waits.
+  /// Takes a step of a sweep, and returns whether there was something to do. As in [#evacuate], no
+  /// new sweep starts while a defragmentation waits.
   private boolean sweep() {
     if (sweep == null && firstUnswept != null && defragmented.isEmpty() && isSweepDue()) {
       startSweep(firstUnswept, Long.MAX_VALUE);
@@ -309,9 +319,9 @@ public final class ValueLog extends ValueView implements Engine {
     engine.defragment(from, to, done);
   }
 
-  // The other methods of an engine
+  // The methods below implement the rest of the `Engine` interface.
 
-  /// Loaded values stay in the inner engine, even large ones.
+  /// Begins a bulk load into the inner engine. The loaded values stay there, even large ones.
   @Override
   public Loader load(Family family) {
     return engine.load(family);

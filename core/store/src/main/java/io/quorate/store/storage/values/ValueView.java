@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// the cache of pointers. The value is never a wrong one, because a key of `REV` only ever has one
 /// value. Cursors return exactly the entries of the view.
 class ValueView implements EngineView {
-  /// What all views of a store share.
+  /// The folder, value files, pointer cache and pins that all views of a store share.
   record Sources(Folder folder, ValueFiles files, PointerCache.Part cache, Pins pins) {}
 
   private final EngineView view;
@@ -94,8 +94,8 @@ class ValueView implements EngineView {
     return values;
   }
 
-  /// The value of each key; null if it has no pointer, or if the record there is damaged or belongs
-  /// to another key.
+  /// Reads the value of each key through its pointer. A value is null if the key has no pointer, or
+  /// if the record at the pointer is damaged or belongs to another key.
   private List<@Nullable Bytes> readAll(
       List<Bytes> keys, List<@Nullable Pointer> pointers, IntFunction<Bytes> places) {
     var extents = new ArrayList<Folder.Extent>();
@@ -130,7 +130,7 @@ class ValueView implements EngineView {
     return sources.folder;
   }
 
-  /// No file with a higher number has a value of this view.
+  /// Returns the highest number of a value file that may hold a value of this view.
   long lastFile() {
     return sources.files.last();
   }
@@ -141,10 +141,10 @@ class ValueView implements EngineView {
     private final @Nullable ReadAhead ahead;
     private boolean isClosed;
 
-    /// The value at the position, once it was read.
+    /// The value at the cursor's position; null until it has been read.
     private @Nullable Bytes value;
 
-    /// The inner engine's entry at the position, once it was read.
+    /// The inner engine's entry at the cursor's position; null until it has been read.
     private @Nullable Bytes stored;
 
     ValueCursor(Bytes from, @Nullable Bytes to, boolean isScan) {
@@ -235,6 +235,8 @@ class ValueView implements EngineView {
     private final Engine.Snapshot snapshot;
     private boolean isClosed;
 
+    /// Wraps a snapshot of the inner engine.
+    ///
     /// @param pinned a pin that was made before the snapshot was taken
     OfSnapshot(Pins.Pin pinned, Engine.Snapshot snapshot, Sources sources) {
       super(snapshot, sources);

@@ -27,7 +27,7 @@ public record Acl(List<Entry> entries) {
       Identity.CODEC.write(identity, out);
     }
 
-    /// The size of its encoding.
+    /// The size of this ACL entry's encoding, in bytes.
     public int length() {
       return Integer.BYTES + identity.length();
     }

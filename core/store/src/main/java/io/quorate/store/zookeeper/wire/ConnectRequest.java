@@ -7,16 +7,16 @@ import io.quorate.base.WireWriter;
 
 /// The first frame of a connection.
 ///
-/// @param session 0 to open a new one
-/// @param knowsReadOnly whether the request ends with the flag for read-only mode. Only then the
-///   reply has that flag
+/// @param session the id of the session to resume; 0 to open a new one
+/// @param knowsReadOnly whether the request ends with the flag for read-only mode. Only then does
+///   the reply have that flag
 public record ConnectRequest(
     long lastZxid, int timeoutMillis, long session, Bytes password, boolean knowsReadOnly) {
   public static final int PASSWORD_BYTES = 16;
 
   public static ConnectRequest decode(Bytes frame) throws MalformedException {
     var in = new WireReader(frame);
-    in.u32(); // the version of the protocol, which ZooKeeper ignores too
+    in.u32(); // skips the protocol version, which ZooKeeper ignores too
     return new ConnectRequest(in.u64(), in.u32(), in.u64(), Jute.string(in), in.remaining() > 0);
   }
 

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /// The errors of replies, with ZooKeeper's numbers.
 public enum ErrorCode {
   OK(0),
-  /// An earlier operation of the multi has failed.
+  /// This operation of a multi was not tried, because an earlier operation has failed.
   NOT_TRIED(-2),
   /// A key of the tree has a value that no tree writes. Only a forged snapshot can cause this.
   DATA_INCONSISTENCY(-3),
@@ -31,7 +31,8 @@ public enum ErrorCode {
     this.number = number;
   }
 
-  /// @param number of an error that this enum has
+  /// Returns the error with ZooKeeper's number `number`, which must be the number of one of these
+  /// constants.
   static ErrorCode of(int number) {
     return Arrays.stream(values()).filter(each -> each.number == number).findFirst().orElseThrow();
   }

@@ -1,6 +1,6 @@
 package io.quorate.store.zookeeper.wire;
 
-/// What has happened to a znode.
+/// The types of watch events. Each names a kind of change to a znode.
 public enum EventType {
   CREATED(1),
   DELETED(2),

@@ -7,11 +7,13 @@ import io.quorate.base.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A frame is a length of four bytes, and as many bytes of content.
+/// The framing of ZooKeeper's protocol. A frame is a length of four bytes, followed by that many
+/// bytes of content.
 public final class Frames {
   private Frames() {}
 
-  /// The contents of whole frames, which share the array of the argument.
+  /// Splits a sequence of complete frames into their contents, which share the array of the
+  /// argument.
   public static List<Bytes> split(Bytes frames) throws MalformedException {
     var in = new WireReader(frames);
     var contents = new ArrayList<Bytes>();
@@ -33,7 +35,7 @@ public final class Frames {
     out.u32At(position, out.length() - position - Integer.BYTES);
   }
 
-  /// The number of frames that this node has written.
+  /// Counts the frames in a sequence that this node has encoded itself.
   public static int count(Bytes frames) {
     int count = 0;
     for (var in = frames.asByteBuffer(); in.hasRemaining(); count++) {

@@ -20,7 +20,7 @@ public record Identity(Bytes scheme, Bytes id) {
 
   public static final Identity ANYONE = new Identity(WORLD, Bytes.utf8("anyone"));
 
-  /// Passes all ACLs.
+  /// The superuser's identity, which passes every ACL check.
   public static final Identity SUPER = new Identity(Bytes.utf8("super"), Bytes.EMPTY);
 
   public static final Codec<Identity> CODEC =
@@ -31,7 +31,7 @@ public record Identity(Bytes scheme, Bytes id) {
           },
           in -> new Identity(Jute.string(in), Jute.string(in)));
 
-  /// The identity that a client proves with `user:password`.
+  /// Returns the `digest` identity that a client proves with the secret `user:password`.
   public static Identity ofSecret(Bytes secret) {
     try {
       var hash = MessageDigest.getInstance("SHA-1").digest(secret.toArray());
@@ -42,7 +42,8 @@ public record Identity(Bytes scheme, Bytes id) {
     }
   }
 
-  /// The id without the hash of a digest.
+  /// Returns the id of this identity. For the scheme `digest`, it is only the user name, without
+  /// the hash.
   public Bytes user() {
     return scheme.equals(DIGEST) ? beforeColon(id) : id;
   }
@@ -55,7 +56,7 @@ public record Identity(Bytes scheme, Bytes id) {
     return text.slice(0, end);
   }
 
-  /// The size of its encoding.
+  /// The size of this identity's encoding, in bytes.
   public int length() {
     return 2 * Integer.BYTES + scheme.length() + id.length();
   }

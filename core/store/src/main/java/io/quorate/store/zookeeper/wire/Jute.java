@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The types of ZooKeeper's encoding that begin with a length. A length of -1 means null.
+/// Reads and writes those types of ZooKeeper's encoding (Jute) that begin with a length. A length
+/// of -1 means null.
 public final class Jute {
   private static final int NULL = -1;
 
@@ -21,18 +22,20 @@ public final class Jute {
     return length == NULL ? null : in.raw(length);
   }
 
-  /// Null counts as empty, because some clients send an empty string that way.
+  /// Reads a string. A null string is returned as empty, because some clients send an empty string
+  /// that way.
   public static Bytes string(WireReader in) throws MalformedException {
     var bytes = buffer(in);
     return bytes == null ? Bytes.EMPTY : bytes;
   }
 
-  /// Any byte but 0 is true.
+  /// Reads a boolean, for which any byte other than 0 means true.
   public static boolean flag(WireReader in) throws MalformedException {
     return in.u8() != 0;
   }
 
-  /// Null counts as empty. Memory grows with the items that exist, not with the stated number.
+  /// Reads a list. A null list is returned as empty. Memory is allocated for the items that are
+  /// really present, not for the number that the sender states.
   public static <T> List<T> list(WireReader in, Codec.Reader<T> item) throws MalformedException {
     int size = in.u32();
     if (size < NULL) {

@@ -13,7 +13,7 @@ import java.util.List;
 /// A client cannot forge such a message, because it begins like a frame with a negative length, and
 /// the listeners of all versions refuse such frames.
 ///
-/// @param identities those that the connection gains
+/// @param identities the identities that the connection gains
 /// @param reply the frames for the client; may be empty
 /// @param ends whether the connection, and perhaps its session, ends after the reply
 public record LoginResult(List<Identity> identities, Bytes reply, End ends) {
@@ -26,7 +26,8 @@ public record LoginResult(List<Identity> identities, Bytes reply, End ends) {
     NEW_SESSION
   }
 
-  /// Whether a message of the stream is a login result. All others consist of frames.
+  /// Whether a message in the connection's stream is a login result. All other messages consist of
+  /// frames.
   public static boolean isOne(Bytes message) {
     return !message.isEmpty() && message.at(0) == MARK;
   }

@@ -1,6 +1,6 @@
 package io.quorate.store.zookeeper.wire;
 
-/// The numbers of requests, and of the transactions in ZooKeeper's log.
+/// The opcodes of ZooKeeper's requests, and of the transactions in ZooKeeper's log.
 public final class OpCode {
   public static final int CREATE = 1;
   public static final int DELETE = 2;

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /// What a [Packet] asks for.
 public sealed interface Operation {
-  /// Matches each version of a znode.
+  /// The expected version that matches every version of a znode.
   int ANY_VERSION = -1;
 
-  /// Becomes part of a command.
+  /// An operation that changes the tree, and so becomes part of a command in the log.
   sealed interface Write extends Operation {
-    /// Whether it fails while the group has no space.
+    /// Whether this write fails while the group has no space.
     default boolean needsSpace() {
       return true;
     }
@@ -29,7 +29,7 @@ public sealed interface Operation {
     }
   }
 
-  /// Is answered from the state of the replica.
+  /// An operation that is answered from the state of the local replica.
   sealed interface Read extends Operation {}
 
   /// A read of one znode.
@@ -37,9 +37,12 @@ public sealed interface Operation {
     Bytes path();
   }
 
-  /// Is answered by the connection.
+  /// An operation that is neither a write nor a read of the tree, and that the connection answers
+  /// itself.
   sealed interface Other extends Operation {}
 
+  /// A request to create a znode.
+  ///
   /// @param opCode decides whether the znode is a container or has a TTL
   /// @param ttlMillis -1 unless the opcode is [OpCode#CREATE_TTL]
   record Create(int opCode, Bytes path, @Nullable Bytes data, Acl acl, int mode, long ttlMillis)
@@ -73,7 +76,7 @@ public sealed interface Operation {
 
   record SetAcl(Bytes path, Acl acl, int version) implements SingleWrite {}
 
-  /// Occurs only in a [Multi].
+  /// A check of a znode's version. It occurs only as a part of a [Multi].
   record Check(Bytes path, int version) implements SingleWrite {
     @Override
     public boolean needsSpace() {
@@ -108,9 +111,9 @@ public sealed interface Operation {
   /// Several reads. Each part can fail on its own, and none sets a watch.
   record MultiRead(List<SingleRead> parts) implements Read {}
 
-  /// The watches that a client had on its last connection.
+  /// A request to restore the watches that a client had on its last connection.
   ///
-  /// @param zxid the client has got all events up to it
+  /// @param zxid the zxid up to which the client has received all events
   /// @param exist the data watches on znodes that were missing
   record SetWatches(
       long zxid,
@@ -123,14 +126,17 @@ public sealed interface Operation {
 
   record AddWatch(Bytes path, WatchKind kind) implements Other {}
 
-  /// @param removes false if it only asks whether there is such a watch
+  /// A request to check for the watches of some kinds on a path, or to remove them.
+  ///
+  /// @param removes false if the request only asks whether such a watch exists
   record FindWatches(Bytes path, List<WatchKind> kinds, boolean removes) implements Other {}
 
   record Sync(Bytes path) implements Other {}
 
   record Authenticate(Bytes scheme, Bytes secret) implements Other {}
 
-  /// A step of SASL. A listener that offers SASL replaces it by a [LoginResult].
+  /// A step of a SASL exchange. A listener that offers SASL replaces this request with a
+  /// [LoginResult].
   record Sasl() implements Other {}
 
   record WhoAmI() implements Other {}

@@ -9,18 +9,19 @@ import java.util.function.Function;
 
 /// A request of a client that has a session.
 ///
-/// @param xid the client's number for it, which the reply repeats
-/// @param frame the content of the frame from which it was decoded
+/// @param xid the client's number for the request, which the reply repeats
+/// @param frame the content of the frame from which the request was decoded
 public record Packet(int xid, Operation operation, Bytes frame) {
-  /// The most operations in a multi. They are all applied in one turn of the loop.
+  /// The maximum number of operations in a multi. They are all applied in one turn of the node
+  /// loop.
   public static final int MAX_PARTS = 10_000;
 
   private static final int HEADER_BYTES = 2 * Integer.BYTES;
   private static final Operation TOO_MANY_PARTS =
       new Operation.Refused(ErrorCode.BAD_ARGUMENTS, false);
 
-  /// A malformed body gives an operation that is [Operation.Refused]. Surplus bytes are ignored, as
-  /// in ZooKeeper.
+  /// Decodes a request from the content of a frame. If the body is malformed, the packet's
+  /// operation is [Operation.Refused]. Surplus bytes are ignored, as in ZooKeeper.
   ///
   /// @throws MalformedException if even the header is incomplete
   public static Packet decode(Bytes frame) throws MalformedException {
@@ -34,7 +35,7 @@ public record Packet(int xid, Operation operation, Bytes frame) {
     }
   }
 
-  /// Whether a frame has this opcode. This needs no decoding.
+  /// Whether a request's frame has this opcode. The check does not decode the request.
   public static boolean hasOpCode(Bytes frame, int opCode) {
     return frame.length() >= HEADER_BYTES
         && frame.asByteBuffer().getInt(frame.offset() + Integer.BYTES) == opCode;
@@ -67,7 +68,7 @@ public record Packet(int xid, Operation operation, Bytes frame) {
               Jute.string(in), WatchKind.named(in.u32()), opCode == OpCode.REMOVE_WATCHES);
       case OpCode.SYNC -> new Operation.Sync(Jute.string(in));
       case OpCode.AUTH -> {
-        in.u32(); // a type, which is always 0
+        in.u32(); // skips the request's type field, which is always 0
         yield new Operation.Authenticate(Jute.string(in), Jute.string(in));
       }
       case OpCode.WHO_AM_I -> new Operation.WhoAmI();
@@ -100,7 +101,7 @@ public record Packet(int xid, Operation operation, Bytes frame) {
   private static Operation.SingleRead partOfMultiRead(int opCode, WireReader in)
       throws MalformedException {
     var path = Jute.string(in);
-    Jute.flag(in); // asks for a watch, which ZooKeeper does not set either
+    Jute.flag(in); // skips the watch flag, which ZooKeeper also ignores in a multiRead
     return switch (opCode) {
       case OpCode.GET_DATA -> new Operation.GetData(path, false);
       case OpCode.GET_CHILDREN -> new Operation.GetChildren(path, false, false);
@@ -119,7 +120,7 @@ public record Packet(int xid, Operation operation, Bytes frame) {
     while (true) {
       int opCode = in.u32();
       boolean isEnd = Jute.flag(in);
-      in.u32(); // an error, which only replies use
+      in.u32(); // skips the part's error code, which only replies use
       if (isEnd) {
         return whole.apply(parts);
       } else if (parts.size() == MAX_PARTS) {

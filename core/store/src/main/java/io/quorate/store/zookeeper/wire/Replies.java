@@ -15,7 +15,7 @@ public final class Replies {
 
   public static final int PING_XID = -2;
 
-  /// The state of the session that each event names.
+  /// The session state that every watch event carries: ZooKeeper's number for "connected".
   private static final int CONNECTED = 3;
 
   /// The size of the header of a reply, without the length of its frame.
@@ -26,7 +26,7 @@ public final class Replies {
 
   /// The result of a request.
   ///
-  /// @param error for a multi that has failed, the error of the part that has caused that
+  /// @param error for a multi that has failed, the error of the part that caused the failure
   public record Header(long zxid, ErrorCode error) {}
 
   private Replies() {}
@@ -65,7 +65,7 @@ public final class Replies {
     return error;
   }
 
-  /// Writes the header of a reply. Its body follows.
+  /// Writes the header of a reply. The caller writes the body next.
   ///
   /// @return the position for [Frames#end]
   public static int begin(int xid, long zxid, ErrorCode error, WireWriter out) {
@@ -87,7 +87,8 @@ public final class Replies {
     Frames.end(out, frame);
   }
 
-  /// Writes the reply to a step of SASL. Clients read its token even after an error.
+  /// Writes the reply to a step of SASL. The reply always has a token, because clients read it even
+  /// after an error.
   public static void sasl(int xid, ErrorCode error, @Nullable Bytes token, WireWriter out) {
     int frame = begin(xid, 0, error, out);
     Jute.write(token, out);
@@ -106,7 +107,7 @@ public final class Replies {
     Frames.end(out, frame);
   }
 
-  /// Begins the result of a part of a multi. Its body follows.
+  /// Writes the header of the result of one part of a multi. The caller writes the body next.
   public static void beginPart(int opCode, WireWriter out) {
     partHeader(opCode, false, 0, out);
   }

@@ -8,7 +8,7 @@ public enum WatchKind {
   DATA,
   CHILDREN,
   PERSISTENT,
-  /// Also covers all znodes below its path.
+  /// A persistent watch that also covers all znodes below its path.
   RECURSIVE;
 
   /// Whether the first event ends the watch.
@@ -24,7 +24,8 @@ public enum WatchKind {
     };
   }
 
-  /// The kinds that a request to check or remove watches names by a number.
+  /// Returns the kinds of watches that the type number in a request to check or remove watches
+  /// stands for.
   static List<WatchKind> named(int type) throws MalformedException {
     return switch (type) {
       case 1 -> List.of(CHILDREN);
