@@ -22,12 +22,13 @@ public final class Bytes implements Comparable<Bytes> {
     this.length = length;
   }
 
-  /// A view of the whole array. The array must not change any more.
+  /// Returns a view of the whole array, without copying it. The array must not change afterwards.
   public static Bytes of(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
   }
 
-  /// A view of a part of the array. The array must not change any more.
+  /// Returns a view of a part of the array, without copying it. The array must not change
+  /// afterwards.
   public static Bytes of(byte[] array, int offset, int length) {
     if (offset < 0 || length < 0 || offset > array.length - length) {
       throw new IndexOutOfBoundsException(
@@ -96,7 +97,7 @@ public final class Bytes implements Comparable<Bytes> {
     return ByteBuffer.wrap(array, offset, length).asReadOnlyBuffer();
   }
 
-  /// These bytes, followed by others. Copies only if neither is empty.
+  /// Returns the concatenation of these bytes and `next`. It copies only if neither is empty.
   public Bytes concat(Bytes next) {
     if (isEmpty() || next.isEmpty()) {
       return isEmpty() ? next : this;

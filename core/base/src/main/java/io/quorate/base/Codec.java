@@ -12,7 +12,7 @@ public interface Codec<T> {
   /// @throws MalformedException if the bytes are not a valid encoding
   T read(WireReader in) throws MalformedException;
 
-  /// The reading half of a codec.
+  /// A function that decodes a value: the reading half of a [Codec].
   interface Reader<T> {
     T read(WireReader in) throws MalformedException;
   }
@@ -37,7 +37,7 @@ public interface Codec<T> {
 
   /// The codec of a list: its size, and then its items.
   ///
-  /// @param bytesEach the least size of an item; see [WireReader#size]
+  /// @param bytesEach the minimum size of an encoded item; see [WireReader#size]
   default Codec<List<T>> list(int bytesEach) {
     return of((items, out) -> out.list(items, this::write), in -> in.list(bytesEach, this::read));
   }

@@ -11,13 +11,15 @@ public enum FeatureLevel {
   SESSIONS(1),
   /// A cluster may have other groups than `default`.
   GROUPS(2),
-  /// Transactions across groups.
+  /// From this level on, a transaction may span several groups.
   TRANSACTIONS(3),
-  /// The deletion of a group names its number, and any node may finish it.
+  /// From this level on, the deletion of a group names the group's number, and any node may finish
+  /// the deletion.
   NUMBERED_DELETIONS(4),
-  /// Eras after the first: changes of members, protocols and options.
+  /// From this level on, a group may have further eras after its first one, so its members,
+  /// protocol and options can change.
   CHANGES(5),
-  /// Users and roles.
+  /// From this level on, a cluster may have users and roles.
   USERS(6),
   /// One request may delete any number of keys.
   LARGE_DELETES(7),
@@ -37,11 +39,13 @@ public enum FeatureLevel {
   ACCOUNTS(12),
   /// Long leases keep their remaining time when the leader changes.
   LEASE_TICKS(13),
-  /// The terms of a restored group continue above the terms of the group that it replaces.
+  /// From this level on, the consensus terms of a restored group continue above the terms of the
+  /// group that it replaces.
   CONTINUED_TERMS(14),
   /// A store applies further commands while it writes the changes of a large delete.
   BACKGROUND_DELETES(15),
-  /// An image holds the engine's entries and the value files as they are stored.
+  /// From this level on, an image holds the storage engine's entries and the value files in the
+  /// form in which they are stored.
   BULK_IMAGES(16),
   /// A group may be a tree of znodes, for the clients of ZooKeeper.
   TREES(17),
@@ -51,30 +55,31 @@ public enum FeatureLevel {
   /// Nodes far from the leader count acknowledgements and confirm reads themselves. A group may
   /// name the zones for its replicas and its leader.
   DISTANCES(19),
-  /// A tree's ACLs may have the schemes `sasl` and `x509`. The password of a session names the
-  /// connection that has handed it out.
+  /// From this level on, a tree's ACLs may have the schemes `sasl` and `x509`, and the password of
+  /// a session identifies the connection that handed it out.
   SASL(20),
 
-  /// An image holds the spans of its store, and may hold the engine's own files instead of its
-  /// entries.
+  /// From this level on, an image holds the key spans of its store, and may hold the storage
+  /// engine's own files instead of the engine's entries.
   ENGINE_FILES(21),
 
   /// A session of a tree keeps its password, as in ZooKeeper.
   FIXED_PASSWORDS(22),
 
-  /// A group may follow a running etcd.
+  /// From this level on, a group may follow a running etcd, which is how data are moved from etcd.
   FOLLOWING(23),
   /// An era may have local reads, for which each replica delays applying its entries.
   LOCAL_READS(24),
 
-  /// A large group has a separate engine, whose files its images may hold.
+  /// From this level on, a large group has a separate storage engine, and the group's images may
+  /// hold that engine's files.
   SEPARATE_ENGINES(25),
 
-  /// A restored store continues at a revision that is derived from the clock, and knows which
-  /// revisions are lost. A group suspends its transactions before a restore replaces it. A tree
-  /// remembers that it has had a restricting ACL. A session has a random id, and may come with a
-  /// lease of its own. A tenant has users and roles of its own. A user may log out. A tenant may
-  /// restore its group.
+  /// This level adds several features. A restored store continues at a revision that is derived
+  /// from the clock, and knows which revisions are lost. A group suspends its transactions before a
+  /// restore replaces it. A tree remembers that it has had a restricting ACL. A session has a
+  /// random id, and may come with a lease of its own. A tenant has users and roles of its own. A
+  /// user may log out. A tenant may restore its group.
   REVISION_FLOOR(26);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
@@ -82,8 +87,8 @@ public enum FeatureLevel {
   public static final int UNDERSTOOD = values()[values().length - 1].number;
 
   /// The number of the lowest level that another node must support, which is the highest level of
-  /// the previous release. Stored data may have any lower level, but are raised to this one before
-  /// they take new commands. So code that proposes a command need not check for this level.
+  /// the previous release. A stored state may have any lower level, but is raised to this one
+  /// before it accepts new commands. So code that proposes a command need not check for this level.
   public static final int OLDEST_PEER = SEPARATE_ENGINES.number;
 
   /// The release with the level [#OLDEST_PEER].
@@ -99,7 +104,7 @@ public enum FeatureLevel {
     return number;
   }
 
-  /// Whether a state whose level has this number has the feature.
+  /// Whether this feature is available in a state whose feature level is `level`.
   public boolean isReachedAt(long level) {
     return level >= number;
   }

@@ -3,8 +3,8 @@ package io.quorate.base;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// An invariant of the protocol is violated. The node must stop immediately and send no further
-/// message, because acknowledged data could be lost otherwise.
+/// Thrown when an invariant of the protocol is violated. The node must stop immediately and send no
+/// further message, because acknowledged data could be lost otherwise.
 public final class InvariantException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -12,7 +12,8 @@ public final class InvariantException extends RuntimeException {
     super(message);
   }
 
-  /// Throws unless `holds`. The message is a format string for the details.
+  /// Throws an [InvariantException] unless `holds` is true. The `message` is a format string, and
+  /// `details` are its arguments.
   public static void require(boolean holds, String message, @Nullable Object... details) {
     if (!holds) {
       throw new InvariantException(String.format(Locale.ROOT, message, details));

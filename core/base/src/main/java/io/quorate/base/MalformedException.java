@@ -1,6 +1,6 @@
 package io.quorate.base;
 
-/// The bytes are not a valid encoding of the requested type.
+/// Thrown when bytes are not a valid encoding of the requested type.
 public class MalformedException extends Exception {
   private static final long serialVersionUID = 1;
 

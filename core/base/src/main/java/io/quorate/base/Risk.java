@@ -2,28 +2,30 @@ package io.quorate.base;
 
 import java.util.Locale;
 
-/// A way in which a step would widen access or lose data. A command refuses such a step, unless the
-/// operator names the risk in `--accept`.
+/// A way in which an operator's action would widen access or lose data. A command refuses such an
+/// action, unless the operator names the risk in `--accept`.
 public enum Risk {
-  /// The source demands a login or a certificate, and the target does not.
+  /// The risk that access becomes open: the source of the data demands a login or a certificate,
+  /// and the target does not.
   OPEN_ACCESS,
 
   /// The users, passwords or permissions of the target may differ from those of the source.
   OTHER_USERS,
 
-  /// A check of access or data could not run.
+  /// The risk that remains when a check of access rights or of data could not run.
   UNCHECKED,
 
-  /// etcd has keys of its v2 API, which do not move.
+  /// The risk of losing the keys of etcd's v2 API, which are not migrated.
   V2_KEYS,
 
-  /// ZooKeeper's files lack acknowledged writes.
+  /// The risk that ZooKeeper's data files lack writes that were acknowledged.
   MISSING_WRITES,
 
-  /// ZooKeeper deletes znodes with a TTL, unless it has a setting for them.
+  /// The risk of losing znodes with a TTL: ZooKeeper deletes them, unless it is configured to
+  /// support them.
   TTL_ZNODES,
 
-  /// An interrupted upload to this remote can destroy the file that it replaces.
+  /// The risk that an interrupted upload destroys the file that it replaces on the remote storage.
   IN_PLACE_UPLOAD;
 
   /// The error message with which a command refuses a step that has this risk.
@@ -33,7 +35,7 @@ public enum Risk {
     return "%s. To continue all the same, add --accept %s".formatted(finding, this);
   }
 
-  /// The name on the command line.
+  /// Returns the name of the risk as the operator writes it on the command line.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

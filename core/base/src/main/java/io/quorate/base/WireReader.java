@@ -65,7 +65,7 @@ public final class WireReader {
     return (long) LONG.get(array, take(8));
   }
 
-  /// Reads any 64-bit value of [WireWriter#varint].
+  /// Reads a number that [WireWriter#varint] has written. It may be any 64-bit value.
   public long varint() throws MalformedException {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
@@ -132,7 +132,7 @@ public final class WireReader {
 
   /// Reads a count, and then that many items. The list cannot be changed.
   ///
-  /// @param bytesEach see [#size]
+  /// @param bytesEach the minimum size of an encoded item; see [#size]
   public <T> List<T> list(int bytesEach, Codec.Reader<T> item) throws MalformedException {
     var items = new ArrayList<T>();
     for (int left = size(bytesEach); left > 0; left--) {

@@ -90,7 +90,8 @@ public final class WireWriter {
     INT.set(array, at, value);
   }
 
-  /// Unsigned LEB128: one byte up to 127, ten for a negative number.
+  /// Writes a number as unsigned LEB128, which takes one byte for values up to 127 and ten bytes
+  /// for a negative number.
   public void varint(long value) {
     int at = reserve(10);
     while ((value & ~0x7fL) != 0) {

@@ -14,11 +14,12 @@ public interface Consensus {
   ///   decreases, and it is neither stored in an entry nor sent
   void step(long now, List<Input> inputs, Effects out);
 
-  /// When to call [#step] next if no input arrives; `Long.MAX_VALUE` for never.
+  /// Returns the time at which [#step] must be called next if no input arrives, or `Long.MAX_VALUE`
+  /// if no timer is pending.
   long nextDeadline();
 
-  /// The state that [Protocol#restore] needs beyond the decided prefix, as records to journal
-  /// again.
+  /// Returns the state that [Protocol#restore] needs in addition to the decided prefix of the log,
+  /// as records that can be journaled again.
   List<JournalRecord> checkpoint();
 
   /// The size of the undecided entries in memory.

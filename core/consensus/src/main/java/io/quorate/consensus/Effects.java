@@ -2,7 +2,8 @@ package io.quorate.consensus;
 
 import java.util.List;
 
-/// The effects of a step on its replica, which must carry them out in this order.
+/// The effects that a step of a consensus protocol has on its replica. The replica must carry them
+/// out in the order in which they are emitted.
 public interface Effects {
   /// Journals a record after all earlier ones.
   void journal(JournalRecord record);
@@ -20,7 +21,7 @@ public interface Effects {
   /// stop-sign.
   void decided(List<Entry> next);
 
-  /// Rejects a proposal. It will not take effect through this call.
+  /// Rejects a proposal. This attempt to propose the payload will not take effect.
   void refused(Payload payload, Refusal why);
 
   /// Answers a read barrier: everything completed before the barrier was requested lies at or below
@@ -34,7 +35,7 @@ public interface Effects {
   /// fetch up to `atLeast` or beyond, from the member `hint` or from any other.
   void behind(ReplicaId hint, long atLeast);
 
-  /// The known leadership has changed.
+  /// Reports that the leadership known to this member has changed.
   void leadership(Leadership now);
 
   /// Reports an event for the operator's log. Nothing else may depend on it.

@@ -9,7 +9,7 @@ public sealed interface ElectionEvent {
   /// Describes the event in one line.
   ///
   /// @param names returns the name of a member
-  /// @param terms as [Protocol#describeTerm]
+  /// @param terms returns the description of a term, as [Protocol#describeTerm] does
   String describe(Function<ReplicaId, String> names, LongFunction<String> terms);
 
   /// Describes the event in one line, with terms as plain numbers.
@@ -50,7 +50,7 @@ public sealed interface ElectionEvent {
     }
   }
 
-  /// This member hands leadership over, because it is far from a quorum.
+  /// This member hands leadership over, because its round trip to a quorum is long.
   ///
   /// @param nanosThere the round trip from the other member to a quorum
   record ToNearer(ReplicaId to, long nanosThere, long nanosHere) implements ElectionEvent {
@@ -114,7 +114,7 @@ public sealed interface ElectionEvent {
     }
   }
 
-  /// A reason with its details.
+  /// The [Reason] for an event, together with the member and the duration that its text mentions.
   ///
   /// @param peer the member that the reason names, if any
   /// @param nanos the duration that the reason names, if any
@@ -127,9 +127,10 @@ public sealed interface ElectionEvent {
     }
   }
 
-  /// `docs/reference/leader-changes.md` explains each reason to operators.
+  /// The reasons for a change of leadership or a refused vote. `docs/reference/leader-changes.md`
+  /// explains each of them to operators.
   enum Reason {
-    // There is no leader
+    // Reasons why there is no leader.
     STARTED("this node has just started"),
     ELECTION_TIMEOUT("no message from leader PEER for TIME"),
     CONNECTION_LOST("lost the connection to leader PEER"),
@@ -144,12 +145,12 @@ public sealed interface ElectionEvent {
     ERA_ENDED("the era has ended"),
     WITHHELD("this node stays out of the cluster"),
 
-    // There is a leader
+    // Reasons why there is a leader.
     ELECTED("elected by a quorum"),
     HEARD_AGAIN("this node receives its messages again"),
     NAMED("named by the era"),
 
-    // A vote was refused
+    // Reasons why a vote was refused.
     LEADER_ACTIVE("leader PEER is still active"),
     LEASE("a leader lease may still be valid"),
     LOG_BEHIND("its log is not up to date"),
@@ -162,7 +163,8 @@ public sealed interface ElectionEvent {
       this.text = text;
     }
 
-    /// Why a member leaves a leader that it suspects.
+    /// Returns the reason that a member gives when it abandons its leader because of this
+    /// suspicion.
     public static Reason of(Input.Suspicion suspicion) {
       return suspicion == Input.Suspicion.SILENT ? HOST_SILENT : CONNECTION_LOST;
     }

@@ -18,14 +18,14 @@ public record Entry(long index, long term, Payload payload) {
           },
           in -> new Entry(in.count(), in.count(), Payload.CODEC.read(in)));
 
-  /// A list of entries, in the given order.
+  /// The codec of a list of entries, which keeps their order.
   public static final Codec<List<Entry>> LIST_CODEC = CODEC.list(3);
 
   public Point point() {
     return new Point(index, term);
   }
 
-  /// The approximate size in memory and on the wire, in bytes.
+  /// Returns the approximate size of the entry in memory and on the wire, in bytes.
   public int size() {
     return 16 + payload.size();
   }

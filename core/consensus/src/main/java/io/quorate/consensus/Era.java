@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A stretch of a group's log with a fixed protocol, fixed members and fixed options.
+/// A part of a group's log with a fixed protocol, fixed members and fixed options.
 ///
 /// @param number 1, 2, 3 … within the group
 /// @param protocol the name of the protocol, see [Protocol#name()]
@@ -62,7 +62,8 @@ public record Era(
 
     public static final int MAX_LEASE_MILLIS = 3_600_000;
 
-    /// A larger drift leaves no usable lease.
+    /// The highest clock drift that may be configured, in ppm. A larger drift would leave no usable
+    /// time of a leader lease.
     private static final int MAX_DRIFT_PPM = 499_999;
 
     /// Creates options without local reads.
@@ -215,7 +216,7 @@ public record Era(
   /// The era that a stop-sign names to follow this one. Its base is unknown until the stop-sign is
   /// decided: see [#withBase].
   ///
-  /// @param leader one of the voters
+  /// @param leader the first leader of the next era, which must be one of its voters
   public Era next(
       String nextProtocol,
       Options nextOptions,
@@ -235,7 +236,8 @@ public record Era(
         origin);
   }
 
-  /// Returns this era as it follows the stop-sign with this index.
+  /// Returns a copy of this era whose base is `stopSign`, the index of the stop-sign entry that
+  /// precedes the era.
   public Era withBase(long stopSign) {
     return new Era(
         number,
@@ -279,7 +281,7 @@ public record Era(
     return voters.contains(id) || learners.contains(id);
   }
 
-  /// The member on a node; null if there is none.
+  /// Returns the member of this era that runs on `node`, or null if there is none.
   public @Nullable ReplicaId memberOn(long node) {
     for (var member : members()) {
       if (member.node() == node) {
@@ -293,8 +295,8 @@ public record Era(
     return voters.stream().anyMatch(voter -> voter.node() == node);
   }
 
-  /// Options are encoded as numbered fields. A node refuses an era with a field that it does not
-  /// know.
+  /// The codec of an era. It encodes options as numbered fields, and a node refuses an era with a
+  /// field that it does not know.
   public static final Codec<Era> CODEC =
       new Codec<>() {
         private static final int ELECTING = 1;

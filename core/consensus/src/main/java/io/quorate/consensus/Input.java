@@ -12,8 +12,8 @@ public sealed interface Input {
   /// Asks for a read index. The answer is exactly one `readReady` or `readLost`.
   record ReadBarrier(ReadId id) implements Input {}
 
-  /// The replica has caught up by itself: it holds everything up to this point, decided and
-  /// durable.
+  /// Tells the protocol that the replica has caught up without it: the replica holds all entries up
+  /// to this point, and they are decided and durable.
   record CaughtUp(Point decided) implements Input {}
 
   /// Tells a follower that it may decide up to `upTo`, because it has counted the acknowledgements
@@ -24,11 +24,12 @@ public sealed interface Input {
   /// Transfers leadership if this member leads.
   record Transfer(ReplicaId to) implements Input {}
 
-  /// Another member of the era wants to be told at once of each decision, up to an index. This is
-  /// only a hint, and is valid only for the present leadership.
+  /// Tells the protocol that another member of the era wants a notice of each decision at once, up
+  /// to the index `upTo`. This is only a hint, and is valid only for the present leadership.
   record Awaits(ReplicaId member, long upTo) implements Input {}
 
-  /// The network suspects a peer, or no longer does. This is only a hint.
+  /// Tells the protocol that the network layer suspects a peer of having failed, or no longer does.
+  /// This is only a hint.
   record Suspect(ReplicaId peer, Suspicion now) implements Input {}
 
   /// Reports whether this replica is *impaired*: its disk or storage engine does not respond, so
@@ -41,13 +42,13 @@ public sealed interface Input {
   record Impaired(boolean now) implements Input {}
 
   enum Suspicion {
-    /// The connection broke.
+    /// The connection to the peer has broken.
     BROKEN,
     /// The peer's address refuses connections.
     REFUSED,
     /// The peer's host acknowledges nothing, although the connection is open.
     SILENT,
-    /// The peer answers again.
+    /// The suspicion is withdrawn, because the peer answers again.
     WITHDRAWN
   }
 }

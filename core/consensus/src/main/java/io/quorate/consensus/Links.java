@@ -22,7 +22,8 @@ public interface Links {
         }
       };
 
-  /// The round trip to a node on idle links. An unknown one counts as the longest known one.
+  /// Returns the round-trip time to a node while the links are idle. If it is unknown, the longest
+  /// known round-trip time is returned.
   long roundTripNanos(long node);
 
   /// How long a message to a node and its answer may wait behind other data or work. It is 0 unless
@@ -30,7 +31,8 @@ public interface Links {
   /// drops to 0 soon after the node has failed.
   long backlogNanos(long node);
 
-  /// The longest backlog towards one of these members.
+  /// Returns the longest time that a message to any of these members, and its answer, may wait
+  /// behind other data or work.
   default long backlogNanos(Collection<ReplicaId> members) {
     long longest = 0;
     for (var member : members) {
@@ -39,7 +41,8 @@ public interface Links {
     return longest;
   }
 
-  /// How long a message to a node and its answer may be under way.
+  /// Returns how long a message to a node and its answer may be in flight: the round-trip time plus
+  /// the backlog.
   default long underWayNanos(long node) {
     return roundTripNanos(node) + backlogNanos(node);
   }

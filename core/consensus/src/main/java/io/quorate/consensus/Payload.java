@@ -11,13 +11,13 @@ public sealed interface Payload {
   /// A no-op: a new leader's first entry, or the filler of a gap.
   record NoOp() implements Payload {}
 
-  /// Encoded commands of the state machine. The bytes never change.
+  /// A batch of encoded commands for the state machine. Its bytes never change.
   record Batch(BatchId id, Bytes commands) implements Payload {}
 
   /// The last entry of an era. It names the next era.
   record StopSign(Era next) implements Payload {}
 
-  /// The approximate size in memory and on the wire, in bytes.
+  /// Returns the approximate size of the payload in memory and on the wire, in bytes.
   default int size() {
     return this instanceof Batch batch ? 48 + batch.commands.length() : 64;
   }

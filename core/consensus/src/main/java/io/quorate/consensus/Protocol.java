@@ -8,12 +8,12 @@ public interface Protocol {
   /// The name that users choose and eras store: `raft`, `paxos` or `zab`.
   String name();
 
-  /// A term as the protocol calls it, such as `term 7`.
+  /// Describes a term with the protocol's own word for it, such as `term 7`.
   default String describeTerm(long term) {
     return "term " + writeTerm(term);
   }
 
-  /// A term as the protocol writes it, without the noun, such as `7`.
+  /// Formats a term in the protocol's notation, without the word for it, such as `7`.
   default String writeTerm(long term) {
     return Long.toString(term);
   }
@@ -37,11 +37,12 @@ public interface Protocol {
     requirePossible(era);
   }
 
-  /// Creates a member that joins the era at its base. If the era names it as first leader, it may
-  /// lead at once.
+  /// Creates the state machine of a member that joins the era at its base. If the era names that
+  /// member as its first leader, the member may lead at once.
   Consensus enter(Era era, Self self);
 
-  /// Creates a member after a restart or a catch-up. It does not lead at first.
+  /// Restores the state machine of a member after a restart or a catch-up. The member does not lead
+  /// at first.
   ///
   /// @param decided the last entry that the replica holds as decided
   /// @param records the records since the last checkpoint, in order, or any prefix of them

@@ -88,12 +88,14 @@ public final class Quorum {
     return count(followed) > voters.size() - electing;
   }
 
-  /// The greatest value that a deciding quorum has reached. For match indexes, this is the decided
-  /// index. For the times of the last contact, it is when the leader last reached a quorum.
+  /// Returns the greatest value that a deciding quorum of voters has reached. Applied to match
+  /// indexes, this gives the decided index. Applied to the times of last contact, it gives the time
+  /// at which the leader last reached a quorum.
   public long decidedUpTo(ToLongFunction<ReplicaId> reached) {
     var values = new long[voters.size()];
     for (int i = 0; i < values.length; i++) {
-      // Insertion sort: there are few voters, and this runs for each acknowledgement.
+      // The values are sorted by insertion sort, because there are few voters and this method runs
+      // for each acknowledgement.
       long value = reached.applyAsLong(voters.get(i));
       int at = i;
       while (at > 0 && values[at - 1] < value) {

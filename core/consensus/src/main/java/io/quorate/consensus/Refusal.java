@@ -6,7 +6,7 @@ public enum Refusal {
   NOT_LEADER,
   /// The leader is transferring leadership.
   TRANSFERRING,
-  /// The limit for undecided bytes is reached.
+  /// The undecided entries have reached their size limit.
   FULL,
   /// The era is ending.
   ENDING

@@ -19,9 +19,9 @@ public record ReplicaId(long node, long era) implements Comparable<ReplicaId> {
     return byNode != 0 ? byNode : Long.compare(era, other.era);
   }
 
-  /// Written out for speed, because the ids in each message are compared several times. The method
-  /// that a record generates goes through method handles, which costs 2 % of a busy node's time in
-  /// its first minute.
+  /// Compares two ids. The method is written by hand for speed, because the ids in each message are
+  /// compared several times. The `equals` that a record generates goes through method handles,
+  /// which costs 2 % of a busy node's time in its first minute.
   @Override
   public boolean equals(Object other) {
     return other instanceof ReplicaId id && node == id.node && era == id.era;

@@ -4,7 +4,8 @@ import java.util.random.RandomGenerator;
 
 /// The identity, settings and random numbers of a member.
 ///
-/// @param incarnation the number of the node's start, increased durably each time
+/// @param incarnation a number that identifies this run of the node, and is increased durably at
+///   each start
 /// @param random the member's only source of randomness
 public record Self(
     ReplicaId id,
@@ -14,7 +15,7 @@ public record Self(
     Limits limits,
     Links links) {
 
-  /// The timing of this member. All members should use the same.
+  /// The timing settings of this member. All members should use the same settings.
   ///
   /// @param heartbeatNanos the heartbeat interval of an idle leader
   /// @param electionNanos the election timeout: how long a leader may be silent before it is

@@ -1,7 +1,7 @@
 package io.quorate.journal;
 
-/// Durable data are damaged. Acknowledged writes may be lost on this disk, so its replicas must not
-/// take part in the cluster until they are replaced.
+/// Thrown when durable data are damaged. Acknowledged writes may be lost on this disk, so its
+/// replicas must not take part in the cluster until they are replaced.
 public final class DamageException extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -9,7 +9,8 @@ public final class DamageException extends Exception {
     this("%s is damaged at offset %s: %s".formatted(file, offset, what));
   }
 
-  /// For files that are missing, or do not belong together.
+  /// Creates an exception without a file offset, for files that are missing or do not belong
+  /// together.
   public DamageException(String message) {
     super(message);
   }

@@ -20,7 +20,7 @@ public interface Disk extends AutoCloseable {
   /// [#forceDirectory].
   void rename(String from, String to);
 
-  /// Survives a crash only after [#forceDirectory].
+  /// Deletes a file. The deletion survives a crash only after [#forceDirectory].
   void delete(String name);
 
   /// Forces a directory, so that new, renamed and deleted names in it are durable.
@@ -34,11 +34,12 @@ public interface Disk extends AutoCloseable {
 
   /// The size of the file system, and how much of it is free, in bytes.
   record Space(long total, long free) {
-    /// Stands for a disk that has no limit, or does not tell it.
+    /// The space of a disk that has no limit, or does not report its size.
     public static final Space UNLIMITED = new Space(Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /// Any thread may ask. It may wait for the disk.
+  /// Returns the total and the free space of the file system. Any thread may call this method,
+  /// which may block on the disk.
   Space space();
 
   @Override
@@ -53,12 +54,13 @@ public interface Disk extends AutoCloseable {
     /// @return the number of bytes read
     int read(long position, byte[] into, int offset, int count);
 
-    /// Writes without forcing.
+    /// Writes bytes at a position, without forcing them to disk.
     void write(long position, byte[] from, int offset, int count);
 
     /// Fills a range with zeros in small steps and forces them.
     ///
-    /// @param gently pauses between the steps, so that flushes of other files are not delayed
+    /// @param gently whether to pause between the steps, so that flushes of other files are not
+    ///   delayed
     void zeroFill(long from, long to, boolean gently);
 
     /// Forces all written bytes and the length of the file.

@@ -1,6 +1,7 @@
 package io.quorate.journal;
 
-/// A disk operation failed. The node must stop. Its acknowledged writes are durable.
+/// Thrown when a disk operation has failed. The node must then stop. The writes that it has
+/// acknowledged are durable.
 public class DiskException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

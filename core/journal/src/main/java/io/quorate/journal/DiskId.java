@@ -10,6 +10,8 @@ public record DiskId(long high, long low) {
     return new DiskId(random.nextLong(), random.nextLong());
   }
 
+  /// Decodes a disk id.
+  ///
   /// @param bytes the result of [#bytes()]
   public static DiskId of(Bytes bytes) {
     var buffer = bytes.asByteBuffer();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// frames alone cannot show that, because no frame can prove that more frames followed it.
 ///
 /// The file has two slots on separate sectors, which are written alternately. So a torn write
-/// leaves the previous mark intact.
+/// leaves the previous end mark intact.
 ///
 /// | bytes of a slot | hold |
 /// | --- | --- |
@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
 /// | 28–35 | length that was prepared for that segment |
 /// | 36–39 | checksum: CRC32C of the disk id and bytes 0–35 |
 ///
-/// @param number of the mark
+/// @param number the sequence number of this end mark
 /// @param frame this frame and all earlier ones were durable
 /// @param segment number of the newest segment at that time
-/// @param length that was prepared for that segment
+/// @param length the file length that was prepared for that segment
 record EndMark(long number, long frame, long segment, long length) {
   static final String FILE = "journal-end";
 
   private static final int MAGIC = 0x5145_4e44;
   private static final int COVERED = 36;
 
-  /// The newest mark of a disk, or null if there is none. Directories of earlier versions have
-  /// none.
+  /// Reads the newest end mark of a disk, or returns null if there is none. Data directories
+  /// written by earlier versions have none.
   static @Nullable EndMark read(Disk disk, Bytes diskId) {
     if (!disk.list("").contains(FILE)) {
       return null;
@@ -52,7 +52,7 @@ record EndMark(long number, long frame, long segment, long length) {
     return newest;
   }
 
-  /// Writes and forces the mark.
+  /// Writes this end mark to its slot in the file, and forces it to disk.
   void write(Disk disk, Bytes diskId) {
     var out = new WireWriter(Frame.SECTOR);
     out.u32(MAGIC);

@@ -1,9 +1,12 @@
 package io.quorate.journal;
 
-/// The stored data have a format that this version cannot read. Nothing was changed.
+/// Thrown when stored data have a format that this version cannot read. The data are left
+/// unchanged.
 public final class FormatException extends DiskException {
   private static final long serialVersionUID = 1;
 
+  /// Creates an exception for a stored item with an unreadable format version.
+  ///
   /// @param what the stored item, as the subject of the message
   /// @param found the format of the item
   /// @param readable the one format that this version reads
@@ -15,7 +18,8 @@ public final class FormatException extends DiskException {
     super(message);
   }
 
-  /// The data need features that this version lacks.
+  /// Returns an exception for stored data that need a higher feature level than this version
+  /// supports.
   ///
   /// @param what the stored item, as the subject of the message
   /// @param found the feature level of the item
@@ -24,13 +28,15 @@ public final class FormatException extends DiskException {
     return new FormatException(levelMessage(what, found, supported));
   }
 
-  /// The message of [#ofLevel] for data that come from another node.
+  /// Returns the error message for a feature level that is too high, as in [#ofLevel], for use with
+  /// data that come from another node.
   public static String levelMessage(String what, long found, long supported) {
     return "%s has feature level %s, and this version of Quorate supports levels up to %s: run the version that wrote it, or a newer one"
         .formatted(what, found, supported);
   }
 
-  /// The message for data that come from another node.
+  /// Returns the error message for an unreadable format version, for use with data that come from
+  /// another node.
   public static String message(String what, Object found, Object readable) {
     return "%s has format %s, and this version of Quorate reads format %s: run the version that wrote it, or a newer one"
         .formatted(what, found, readable);

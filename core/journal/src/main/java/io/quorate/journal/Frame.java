@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 record Frame(long number, long offset, int previous, long proven, int checksum, Bytes body) {
   static final int HEAD = 52;
 
-  /// Each frame begins on a new sector, so that no write touches a sector with acknowledged data.
+  /// The size of a disk sector. Each frame begins on a new sector, so that no write touches a
+  /// sector with acknowledged data.
   static final int SECTOR = 4096;
 
   private static final int MAGIC = 0x5146524d;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param node the node that owns the data
 /// @param cluster the cluster that the node belongs to
 public record Identity(DiskId disk, long node, long cluster) {
-  /// The file's name. A directory that contains it is initialised.
+  /// The name of the identity file. A data directory that contains this file is initialised.
   public static final String FILE = "identity";
 
   private static final String UNFINISHED = "identity.new";

@@ -28,6 +28,8 @@ public final class Journal {
 
   private static final long NEVER = Long.MAX_VALUE;
 
+  /// The settings of a journal.
+  ///
   /// @param segmentBytes size of a segment file; less than 1 MiB only for simulated disks
   /// @param retentionBytes how much of the newest records is kept although no replica needs it
   public record Options(long segmentBytes, long retentionBytes) {
@@ -55,6 +57,9 @@ public final class Journal {
 
   /// Compares the replayed items with the rest of the data directory, before any file is changed.
   public interface Check {
+    /// Runs the check, and throws if the replayed journal does not match the rest of the data
+    /// directory.
+    ///
     /// @param preceding the name of the segment file before the first one that was replayed, which
     ///   is deleted or lost; null if the journal still begins with its first segment
     void run(@Nullable String preceding) throws DamageException;
@@ -62,13 +67,13 @@ public final class Journal {
 
   /// Callbacks to the owner of the journal.
   public interface Listener {
-    /// A new segment begins. The owner must now append a checkpoint of each group that has items
-    /// waiting for the flush. A checkpoint is everything that the group needs at a restart, except
-    /// decided entries. All other groups need one before their next item. Older segments are
-    /// deleted once no group needs them.
+    /// Called when a new segment begins. The owner must now append a checkpoint of each group that
+    /// has items waiting for the flush. A checkpoint is everything that the group needs at a
+    /// restart, except decided entries. All other groups need one before their next item. Older
+    /// segments are deleted once no group needs them.
     void onNewSegment();
 
-    /// [#durable()] has increased.
+    /// Called when further frames have become durable, so that [#durable()] has increased.
     void onDurable();
   }
 
@@ -95,8 +100,8 @@ public final class Journal {
   private long proofDue = NEVER;
   private boolean isFrugal;
 
-  /// Frames before this one do not count as [recent][#recentStart], because an erasure has to
-  /// remove them.
+  /// The oldest frame that may count as [recent][#recentStart] and be retained. Earlier frames are
+  /// not retained, because an erasure has to remove them from the files.
   private long retainedFrom;
 
   private long marks;
@@ -170,7 +175,7 @@ public final class Journal {
     written(durable, true);
   }
 
-  /// All frames up to this number are durable.
+  /// Returns the number of the last durable frame. All earlier frames are durable too.
   public long durable() {
     return durable;
   }
@@ -215,7 +220,7 @@ public final class Journal {
     proofDue = Math.min(proofDue, now);
   }
 
-  /// When to call [#flush] even if no item is appended.
+  /// Returns the time at which [#flush] must be called even if no item is appended.
   public long nextDeadline() {
     return Math.min(flushing ? NEVER : proofDue, marking ? NEVER : markDue);
   }
@@ -258,9 +263,9 @@ public final class Journal {
     return !segment.hasRoomFor(Frame.space(pendingBytes())) && segment.end() >= 2 * checkpointBytes;
   }
 
-  /// The first frame of a segment begins with checkpoints of the groups whose items were waiting.
-  /// The waiting items follow in the same frame. The checkpoints already include their effect, so
-  /// replaying them afterwards changes nothing.
+  /// Writes the checkpoints with which the first frame of a segment begins, one for each group
+  /// whose items were waiting. The waiting items follow in the same frame. The checkpoints already
+  /// include their effect, so replaying them afterwards changes nothing.
   private void checkpoint() {
     var waited = pending;
     pending = underWay;
@@ -272,7 +277,7 @@ public final class Journal {
     underWay = waited;
   }
 
-  /// Builds a frame from the waiting items, for the end of a segment.
+  /// Builds a frame from the waiting items, to be appended to `segment`.
   private WireWriter seal(Segment segment) {
     var frame = pending;
     pending = underWay;
@@ -308,13 +313,14 @@ public final class Journal {
     neededFrom.putIfAbsent(group, 0L);
   }
 
-  /// A group no longer needs records before this frame. Deletes segments that no group needs.
+  /// Declares that a group no longer needs its records before `frame`, and deletes the segments
+  /// that no group needs.
   public void release(int group, long frame) {
     neededFrom.computeIfPresent(group, (number, before) -> Math.max(before, frame));
     retire();
   }
 
-  /// Keeps no records of a group any more.
+  /// Stops keeping records for a group, so that it no longer prevents the deletion of any segment.
   public void forget(int group) {
     neededFrom.remove(group);
     retire();
@@ -350,13 +356,13 @@ public final class Journal {
     segments.beginErasure();
   }
 
-  /// Whether the new segment of an erasure has begun.
+  /// Whether the journal has switched to a segment without old records since [#beginErasure].
   public boolean hasCleanSegment() {
     return segments.oldestClean() != null;
   }
 
-  /// Stops keeping the records before the new segment of an erasure as recent. The groups then have
-  /// to [#release] them.
+  /// Stops retaining the recent records that precede the first clean segment of an erasure (see
+  /// [#beginErasure]). The groups then have to [#release] these records.
   public void endRetention() {
     retainedFrom = Objects.requireNonNull(segments.oldestClean()).firstFrame();
   }

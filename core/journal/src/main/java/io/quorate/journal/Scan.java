@@ -38,7 +38,7 @@ final class Scan {
     return nextFrame;
   }
 
-  /// Checksum of the last frame.
+  /// Returns the checksum of the last frame that the scan has read.
   int previous() {
     return previous;
   }
@@ -54,7 +54,8 @@ final class Scan {
     for (int i = 0; i < files.size(); i++) {
       var file = files.get(i);
       if (segment != null && !continues(file)) {
-        // The journal ends before this segment, unless it is damaged: see below.
+        // This segment does not continue the previous one, so the journal ends before it, unless
+        // the later checks find that it is damaged.
         break;
       }
       segment = new Segment(file.number(), file.file(), firstFrameOf(file));
@@ -82,10 +83,10 @@ final class Scan {
     remains.forEach(disk::delete);
   }
 
-  /// Readable data need not be durable: if the previous process was killed or an fsync failed, the
-  /// page cache may hold pages that are never written. So the end of the journal is written again
-  /// and forced. The last frame is enough, because each frame is written only when the one before
-  /// it is durable.
+  /// Makes the end of the journal durable after a start. Data that can be read are not necessarily
+  /// durable: if the previous process was killed or an fsync failed, the page cache may hold pages
+  /// that are never written. So the end of the journal is written again and forced. The last frame
+  /// is enough, because each frame is written only when the one before it is durable.
   private void forceTail() {
     disk.forceDirectory("");
     disk.forceDirectory(Segments.DIRECTORY);
@@ -265,7 +266,7 @@ final class Scan {
     }
   }
 
-  /// The items of a frame's body.
+  /// The parser of the items in a frame's body.
   static final class Items {
     private Items() {}
 

@@ -28,7 +28,9 @@ final class Segment {
   private int frames;
   private long end = Frame.SECTOR;
 
-  /// @param firstFrame the number of its first frame, which may not exist yet
+  /// Creates a segment for an open file.
+  ///
+  /// @param firstFrame the number of the segment's first frame, which may not exist yet
   Segment(long number, Disk.File file, long firstFrame) {
     this.number = number;
     this.name = name(number);
@@ -78,7 +80,8 @@ final class Segment {
     return firstFrame;
   }
 
-  /// The number of its last frame, or [#firstFrame()] - 1 if it is empty.
+  /// Returns the number of the segment's last frame, or [#firstFrame()] - 1 if the segment is
+  /// empty.
   long lastFrame() {
     return firstFrame + frames - 1;
   }

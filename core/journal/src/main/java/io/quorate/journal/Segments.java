@@ -13,7 +13,7 @@ final class Segments {
   /// node, or the flushes of its first writes.
   private static final long FIRST_BYTES = 4 << 20;
 
-  /// Less free space than this counts as none.
+  /// The threshold below which the disk counts as having no free space at all.
   private static final long SPARE_BYTES = 512 << 10;
 
   private static final long UNKNOWN = Long.MAX_VALUE;
@@ -42,7 +42,7 @@ final class Segments {
     this.capacityBytes = capacityBytes;
   }
 
-  /// Adds an existing segment. Called in ascending order.
+  /// Adds a segment that was found on disk at a start. Segments must be added in ascending order.
   void found(Segment segment) {
     inUse.addLast(segment);
   }
@@ -74,8 +74,8 @@ final class Segments {
     var unfinished = name + ".new";
     if (recycled != null) {
       disk.rename(recycled, unfinished);
-      // The rename must be durable first. Otherwise a crash could leave the new header in a file
-      // with the old name.
+      // The rename of the reused file must be durable before its header is overwritten. Otherwise a
+      // crash could leave the new header in a file with the old name.
       disk.forceDirectory(DIRECTORY);
     }
     try (var file = disk.open(unfinished)) {
@@ -197,15 +197,17 @@ final class Segments {
     }
   }
 
-  /// Prepares a segment without old content, and reuses no earlier one.
+  /// Begins to erase the present records: prepares a next segment without old content, and stops
+  /// reusing the files of earlier segments.
   void beginErasure() {
     firstClean = UNKNOWN;
     deleteRetired();
     prepareNext();
   }
 
-  /// Whether an erasure needs a call of [#roll]: to switch to the clean segment, or to resume a
-  /// preparation of that segment that was put off for lack of space.
+  /// Whether an erasure of old records needs a call of [#roll], either to switch to the segment
+  /// without old content, or to resume the preparation of that segment after it was put off for
+  /// lack of space.
   boolean wantsRoll() {
     return firstClean == UNKNOWN ? isDeferring : current().number < firstClean;
   }

@@ -55,6 +55,8 @@ final class Connections {
   private boolean sendsHeartbeats;
   private long leadersKnownUntil = Long.MIN_VALUE;
 
+  /// Creates the links of a node.
+  ///
   /// @param onJoined runs when an empty node has got its ids
   Connections(Node<?> node, NodeSettings settings, NodePorts ports, Runnable onJoined) {
     this.node = node;
@@ -76,7 +78,7 @@ final class Connections {
             peers::self, ports.network(), peerDiskIds, handshake, new FromPeers(), ports.log());
   }
 
-  /// The node as its groups see it.
+  /// Returns the interface through which the node's groups use the node.
   GroupTable.NodeAccess forGroups() {
     return new ForGroups();
   }
@@ -85,7 +87,9 @@ final class Connections {
     peers.follow(roster);
     roster.removed().forEach(admission::forget);
     if (roster.usesPlacement()) {
-      beginHeartbeats(); // also without a second group, or the others would count this node as down
+      // Heartbeats are needed even without a second group, or the other nodes would count this node
+      // as down.
+      beginHeartbeats();
     }
   }
 
@@ -110,7 +114,7 @@ final class Connections {
     detector.tick();
   }
 
-  /// Watches the hosts that lead the groups that are awake here.
+  /// Watches whether the hosts that lead this node's awake groups still acknowledge TCP data.
   void watchHosts(long now) {
     if (now >= leadersKnownUntil && network.seesAcknowledgements()) {
       leadersKnownUntil = now + silentHosts.stepNanos();
@@ -391,7 +395,8 @@ final class Connections {
       if (suspicion == Suspicion.REFUSED) {
         admission.onUnreachable(other);
       } else if (suspicion == Suspicion.BROKEN) {
-        // The save is delayed, because a flush now would delay the votes for the next leader.
+        // Saving the disk ids of the peers is delayed, because a flush now would delay the votes
+        // for the next leader.
         node.after(4 * node.timing().electionNanos(), peerDiskIds::saveDurable);
       }
       detector.onSuspicion(other, suspicion);

@@ -20,27 +20,31 @@ import java.util.function.LongPredicate;
 ///
 /// If a report is lost, the leader finds the missing link some seconds later, from its timeout.
 final class CutLinks {
-  /// A link that has acknowledged data within this time works.
+  /// A link counts as working if the other host has acknowledged its data within this time, in
+  /// addition to the round trip.
   private static final long UNACKNOWLEDGED_NANOS = 80_000_000;
 
-  /// For how many election timeouts a report is valid. By then, the link has timed out or
-  /// recovered.
+  /// The number of election timeouts for which a report of a cut link is valid. By then, the link
+  /// has timed out or recovered.
   private static final int VALID_TIMEOUTS = 10;
 
-  /// A leader accepts only one report of each follower in this time. A follower that loses packets
-  /// on all its links could otherwise move the leaders again and again.
+  /// A leader accepts only one report of a cut link from each follower within this time. A follower
+  /// that loses packets on all its links could otherwise move the leaders again and again.
   private static final long PAUSE_NANOS = 600_000_000_000L;
 
   private final Node<?> node;
   private final Network network;
   private final PeerLinks links;
 
-  /// As a witness: the reports that wait until a probe of their follower returns, by follower.
+  /// The reports of cut links that this node, as a third party, holds until its probe of the
+  /// reporting follower returns. They are keyed by follower.
   private final Map<Long, Map<Long, GroupMessage.CutOff>> probed = new TreeMap<>();
 
-  /// As a leader: the last report that was accepted from each follower.
+  /// The last report of a cut link that this node, as a leader, has accepted from each follower.
   private final Map<Long, Accepted> accepted = new TreeMap<>();
 
+  /// A report of a cut link that this node has accepted as a leader.
+  ///
   /// @param holds false once the link has recovered
   private record Accepted(long at, boolean holds) {}
 
@@ -50,7 +54,7 @@ final class CutLinks {
     this.links = links;
   }
 
-  /// This node has found the host of a leader silent.
+  /// Reports to the other voters of `default` that this node has found the host of a leader silent.
   void onSilent(long leader) {
     var era = node.group().replica().era();
     send(
@@ -84,7 +88,8 @@ final class CutLinks {
     });
   }
 
-  /// Whether a witness has confirmed that the link to a node is cut, and it still is.
+  /// Whether a third node has confirmed that the link to `other` is cut, and the link is still
+  /// stalled.
   boolean isCut(long other) {
     var report = accepted.get(other);
     return report != null
@@ -93,8 +98,9 @@ final class CutLinks {
         && isStalled(other);
   }
 
-  /// Ends the reports whose links have recovered. A link that loses packets stalls again and again,
-  /// and each stall would otherwise move the groups that the other nodes have just handed back.
+  /// Invalidates the reports of cut links that have recovered since. A link that loses packets
+  /// stalls again and again, and each stall would otherwise move the leadership of the groups that
+  /// the other nodes have just handed back.
   void forgetRecovered() {
     accepted.replaceAll((other, report) -> new Accepted(report.at, isCut(other)));
   }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /// disk is full or slow, and says nothing otherwise. A state that is not repeated soon expires, as
 /// does that of a node that is down.
 public final class DiskStates {
-  /// What to do about a full disk.
+  /// The advice for the operator about a full disk.
   public static final String REMEDY = "enlarge the disk, or delete keys and compact";
 
   /// For how many election timeouts a disk counts as slow after a slow answer, unless a fast one
@@ -21,7 +21,8 @@ public final class DiskStates {
   /// turn.
   private static final int SLOW_TIMEOUTS = 30;
 
-  /// Election timeouts for which the state of another node is valid.
+  /// The number of election timeouts for which the disk state that another node has reported stays
+  /// valid.
   private static final int VALID_TIMEOUTS = 2;
 
   private record Heard(GroupMessage.DiskState state, long at) {}
@@ -53,7 +54,7 @@ public final class DiskStates {
   /// recovery.
   private final Map<Long, Long> lastFullAt = new TreeMap<>();
 
-  /// For how long the running work of the journal or the storage has not answered.
+  /// How long the running operation of the journal or the storage has gone without an answer.
   private long delayNanos;
 
   DiskStates(Node<?> node, DiskSpace space, Consumer<GroupMessage> toOthers) {
@@ -68,11 +69,14 @@ public final class DiskStates {
     return space;
   }
 
-  /// @param delayNow for how long journal or storage have not answered
+  /// Updates the state of this node's disk, and expires the old reports of other nodes. The node
+  /// loop calls this in each turn.
+  ///
+  /// @param delayNow how long the journal or the storage has gone without an answer
   /// @param durableFrame the journal's last durable frame
   void turn(long now, long delayNow, long durableFrame) {
     if (durableFrame > lastFrame && Math.max(delayNanos, delayNow) < timeoutNanos / 4) {
-      slowNanos = 0; // a flush was fast
+      slowNanos = 0; // a flush was fast, so the disk no longer counts as slow
     }
     lastFrameAt = durableFrame > lastFrame ? now : lastFrameAt;
     lastFrame = durableFrame;
@@ -176,7 +180,7 @@ public final class DiskStates {
     return slowNanos > 0 && delayNanos == 0 && now - lastFrameAt >= timeoutNanos / 2;
   }
 
-  /// When to call [#turn] even if nothing comes in.
+  /// Returns the time at which [#turn] must be called even if no input arrives.
   long nextDeadline(long lastTurn, boolean isFlushing) {
     return isFlushing || delayNanos > 0 || !told.equals(GroupMessage.DiskState.SOUND)
         ? lastTurn + timeoutNanos / 4
@@ -188,7 +192,8 @@ public final class DiskStates {
     findFullNodes();
   }
 
-  /// See [io.quorate.replica.ports.Liveness#diskDelayNanos].
+  /// Returns how long a node's disk has recently taken to answer; see
+  /// [io.quorate.replica.ports.Liveness#diskDelayNanos].
   long delayNanosOf(long which) {
     var heard = others.get(which);
     return which == node.id() ? slowNanos : heard == null ? 0 : heard.state.delayNanos();
@@ -198,7 +203,7 @@ public final class DiskStates {
     return slowNanos > 0 || !others.isEmpty();
   }
 
-  /// Whether a node has only its reserve left.
+  /// Whether the disk of a node is full, which means that only its reserve of free space is left.
   public boolean isFull(long which) {
     return fullNodes.contains(which);
   }
@@ -207,7 +212,8 @@ public final class DiskStates {
     return !fullNodes.isEmpty();
   }
 
-  /// The nodes that have only their reserve left. A node that is down is not included.
+  /// Returns the nodes whose disks have only their reserve of free space left. A node that is down
+  /// is not included.
   public SortedSet<Long> fullNodes() {
     return fullNodes;
   }
@@ -228,7 +234,7 @@ public final class DiskStates {
         .formatted(delayNanos / 1_000_000_000);
   }
 
-  /// Says whose disk is full, and how much it lacks.
+  /// Returns a message which says that a node's disk is full, and how much space it lacks.
   public String describeFull(long which) {
     return subjectOf(which) + " is full" + shortfallOf(which);
   }
@@ -253,7 +259,7 @@ public final class DiskStates {
     return missing == 0 ? "" : " (%s short of its reserve)".formatted(inMebibytes(missing));
   }
 
-  /// A size for a message, rounded up.
+  /// Formats a size for a message, rounded up to whole MiB.
   public static String inMebibytes(long bytes) {
     return Math.ceilDiv(bytes, 1 << 20) + " MiB";
   }

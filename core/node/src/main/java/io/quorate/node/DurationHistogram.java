@@ -10,6 +10,8 @@ public final class DurationHistogram {
   private long count;
   private long sumNanos;
 
+  /// Creates an empty histogram.
+  ///
   /// @param firstBoundNanos the upper bound of the first bucket, more than 0
   /// @param buckets the number of buckets with an upper bound; one more counts all longer durations
   public DurationHistogram(long firstBoundNanos, int buckets) {
@@ -51,12 +53,12 @@ public final class DurationHistogram {
     return sumNanos;
   }
 
-  /// A snapshot, for another thread.
+  /// Returns a copy of this histogram, which another thread may read.
   public DurationHistogram copy() {
     return plus(new DurationHistogram(firstBoundNanos, buckets()));
   }
 
-  /// A new histogram with the durations of both.
+  /// Returns a new histogram with the durations of both this one and `other`.
   ///
   /// @param other must have the same bounds
   public DurationHistogram plus(DurationHistogram other) {

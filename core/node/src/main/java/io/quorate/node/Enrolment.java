@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class Enrolment {
   private static final long FIRST_PAUSE_NANOS = 250_000_000;
 
-  /// The longest pause between two requests. It is short, because an operator who has added the
-  /// node waits for it.
+  /// The longest pause between two requests to join the cluster. It is short, because the operator
+  /// who has added the node is waiting for it.
   private static final long LAST_PAUSE_NANOS = 1_000_000_000;
 
-  /// The nodes that the flags name may have left the cluster. If they are silent for this time, the
-  /// nodes that connect to this one are asked too. Those may belong to another cluster, so they are
-  /// not asked from the start.
+  /// The time after which a joining node also asks the nodes that connect to it, if the nodes that
+  /// its flags name stay silent. The named nodes may have left the cluster. The connecting nodes
+  /// may belong to another cluster, so they are not asked from the start.
   private static final long SILENCE_NANOS = 2_000_000_000;
 
   private final NodeSettings settings;
@@ -37,7 +37,8 @@ final class Enrolment {
   private final Scheduler scheduler;
   private final Runnable onJoined;
 
-  /// Answers that were logged, because the same ones come again and again.
+  /// The answers to join requests that are already logged. They are remembered because the same
+  /// answers come again and again.
   private final Set<String> logged = new TreeSet<>();
 
   private Join.@Nullable Accepted accepted;
@@ -45,12 +46,15 @@ final class Enrolment {
   private boolean isAsking;
   private boolean isOver;
 
-  /// When the node began to ask, or a member at a known address last answered.
+  /// The time at which the node began to ask to join, or at which a member at a known address last
+  /// answered.
   private long silentSince;
 
   private String lastAnswer =
       "no node has answered yet: check --initial-cluster, and that its other nodes are up";
 
+  /// Creates the enrolment of a node.
+  ///
   /// @param onJoined runs when the new ids are durable
   Enrolment(
       NodeSettings settings, NodePorts ports, Peers peers, Scheduler scheduler, Runnable onJoined) {
@@ -85,7 +89,7 @@ final class Enrolment {
       isWithoutIds = settings.start().joins();
       found = withOwnIds(found);
       if (!isWithoutIds) {
-        JoinFile.delete(disk); // it has never joined, and is to found a cluster now
+        JoinFile.delete(disk); // the node has never joined a cluster, and will found one now
       }
     } else if (!hasOwnIds(found)) {
       throw new ForeignDiskException(
@@ -120,12 +124,13 @@ final class Enrolment {
     return accepted == null && !isWithoutIds;
   }
 
-  /// Whether the node has new ids, and waits for its next start.
+  /// Whether the node has joined the cluster and got new ids, and now waits to be started again
+  /// with them.
   boolean isOver() {
     return isOver;
   }
 
-  /// Why the node has not joined yet; null if it does not ask.
+  /// Returns why the node has not joined the cluster yet, or null if it is not asking to join.
   @Nullable String obstacle() {
     return isAsking ? lastAnswer : null;
   }
@@ -194,6 +199,8 @@ final class Enrolment {
     }
   }
 
+  /// Records why the node cannot join yet, and logs each distinct reason once.
+  ///
   /// @param reason empty if the other node has nothing to say, because it is not a member itself
   private void note(String reason) {
     if (!reason.isEmpty()) {

@@ -21,8 +21,9 @@ public final class Eraser {
 
   private static final long SECOND = 1_000_000_000;
 
-  /// An erasure also removes the entries of all other groups from the journal. So it first waits
-  /// this long, to let healthy followers read those entries.
+  /// The minimum time that an erasure of deleted groups waits before it releases old journal
+  /// segments. These segments also hold the entries of all other groups, and the wait lets healthy
+  /// followers read them.
   private static final long SHORT_GRACE = 3 * SECOND;
 
   /// If another node is down, an erasure waits this long after that node's return, so that the node
@@ -60,12 +61,13 @@ public final class Eraser {
     }
   }
 
-  /// Sets who logs the end of an erasure.
+  /// Sets the logger that reports the end of an erasure.
   public void logTo(Consumer<String> log) {
     info = log;
   }
 
-  /// A continuous backup reads this node's journal.
+  /// Notes that a continuous backup has read this node's journal, which makes an erasure wait
+  /// before it releases old segments.
   public void onBackupRead() {
     backupGraceEnd = node.now() + LONG_GRACE;
   }
@@ -75,7 +77,8 @@ public final class Eraser {
     var known = erased.with(node.table().known());
     if (!isBusy && known.deletions() > erased.deletions()) {
       isBusy = true;
-      // The new files need room before the old ones are deleted.
+      // The erasure waits for free space, because its new files need room before the old ones are
+      // deleted.
       when(() -> !node.table().hasDeletedReplica(known) && hasRoom(), () -> erase(known));
     }
   }
@@ -105,7 +108,9 @@ public final class Eraser {
     journal.beginErasure();
     when(
         () -> {
-          journal.probe(); // only a frame begins a segment
+          // An empty journal frame is requested, because a new segment begins only when a frame is
+          // written.
+          journal.probe();
           return journal.hasCleanSegment();
         },
         () -> {
@@ -173,12 +178,12 @@ public final class Eraser {
     return ranges;
   }
 
-  /// Groups with consecutive numbers, whose entries are neighbours in the storage.
+  /// A range of deleted groups with consecutive numbers, whose entries are adjacent in the storage.
   private final class Range {
     private final int from;
     private int to;
 
-    // The threads of the storage write these.
+    // The two fields below are volatile because the storage's threads write them.
     private volatile boolean isDone;
     private volatile long nextAttempt = Long.MIN_VALUE;
 
@@ -186,7 +191,8 @@ public final class Eraser {
       this.from = from;
     }
 
-    /// Starts an attempt if one is due, and returns whether one has succeeded.
+    /// Starts an attempt to erase this range of groups from the storage if one is due, and returns
+    /// whether an attempt has succeeded.
     boolean advance() {
       long now = node.now();
       if (now >= nextAttempt) {

@@ -8,27 +8,30 @@ import org.jspecify.annotations.Nullable;
 public enum Fitness {
   FIT,
 
-  /// Its journal or storage has not answered for seconds, although the disks of a quorum do.
+  /// The replica's journal or storage has not answered for seconds, although the disks of a quorum
+  /// do.
   DISK_HANGS,
 
-  /// It has stopped following the group's log, because its disk is full and its group can go on
-  /// without it.
+  /// The replica has stopped following the group's log, because its disk is full and its group can
+  /// go on without it.
   DISK_FULL,
 
-  /// It has known no leader for longer than an election takes. Its state can still be read.
+  /// The replica has known no leader for longer than an election takes. Its state can still be
+  /// read.
   NO_QUORUM,
 
-  /// Its node has not reached the quorum of `default` since its start, so the group may have been
-  /// recovered without it. Its state can still be read.
+  /// The replica's node has not reached the quorum of `default` since its start, so the group may
+  /// have been recovered without it. The replica's state can still be read.
   AWAITS_DEFAULT,
 
-  /// It has lacked decided entries for seconds, and waits for them or for an image.
+  /// The replica has lacked decided entries for seconds, and waits for them or for an image.
   BEHIND,
 
-  /// Its data differ from those of the other replicas. It still takes the calls of operators.
+  /// The replica's data differ from those of the other replicas. It still accepts the calls of
+  /// operators.
   CORRUPT,
 
-  /// It has left its group, or some node knows that the group is deleted. This is final.
+  /// The replica has left its group, or some node knows that the group is deleted. This is final.
   GONE;
 
   /// The failure of a call that needs the leader; null for a replica that is fit.

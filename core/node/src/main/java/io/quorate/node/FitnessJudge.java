@@ -5,10 +5,11 @@ import io.quorate.replica.Replica;
 /// Decides the [Fitness] of one replica. A short stall does not make a replica unfit, because
 /// clients that move to another node lose their streams and their places in queues.
 final class FitnessJudge {
-  /// Election timeouts after which a disk counts as hanging. Leadership moves after one.
+  /// The number of election timeouts without an answer after which a disk counts as hanging.
+  /// Leadership already moves after one timeout.
   static final int HANG_TIMEOUTS = 3;
 
-  /// Election timeouts within which a quorum elects a leader.
+  /// The number of election timeouts within which a quorum is expected to elect a leader.
   private static final int LEADERLESS_TIMEOUTS = 4;
 
   private static final int BEHIND_TIMEOUTS = 2;
@@ -30,6 +31,8 @@ final class FitnessJudge {
     return fitness;
   }
 
+  /// Marks the replica as gone for good.
+  ///
   /// @return whether the fitness has changed
   boolean markGone() {
     return become(Fitness.GONE);
@@ -41,6 +44,8 @@ final class FitnessJudge {
     lastLedAt = now;
   }
 
+  /// Evaluates the fitness of the replica anew.
+  ///
   /// @return whether the fitness has changed
   boolean look(long now, boolean isLed, boolean isCorrupt, boolean awaitsDefault) {
     if (isLed || !hasLookedBefore) {

@@ -2,7 +2,7 @@ package io.quorate.node;
 
 import io.quorate.journal.DiskException;
 
-/// The data directory belongs to another node or cluster than the one that is starting.
+/// Thrown when the data directory belongs to another node or cluster than the one that is starting.
 public final class ForeignDiskException extends DiskException {
   private static final long serialVersionUID = 1;
 

@@ -28,10 +28,12 @@ import java.util.function.Predicate;
 /// A verdict expires. So a full voter follows again when the others have lost their quorum. Safety
 /// does not depend on any of this, because a replica that stops following only loses messages.
 public final class FullDisks {
-  /// For how many election timeouts a verdict is valid. That is enough for an election among the
-  /// voters that have room.
+  /// The number of election timeouts for which a leader's verdict on whether its group may grow
+  /// stays valid. That is enough for an election among the voters that have disk space.
   private static final int VALID_TIMEOUTS = 3;
 
+  /// A leader's verdict on whether its group may keep growing while some members have a full disk.
+  ///
   /// @param leader the node that has given the verdict
   /// @param spared the nodes with a full disk that may stop following; empty if the group refuses
   ///   growth
@@ -42,11 +44,12 @@ public final class FullDisks {
   private final DiskStates disks;
   private final long timeoutNanos;
 
-  /// The valid verdicts, by the number of the group.
+  /// The unexpired verdicts of the leaders on whether their groups may grow, by the number of the
+  /// group.
   private final Map<Integer, GrowthDecision> verdicts = new TreeMap<>();
 
-  /// The groups that this node leads, and whose voters with room were not in step at the last
-  /// check.
+  /// The groups that this node leads in which, at the last check, too few of the voters with disk
+  /// space were responsive and up to date.
   private Set<Integer> doubted = new TreeSet<>();
 
   /// The nodes that had a full disk at the last check.
@@ -64,7 +67,7 @@ public final class FullDisks {
     this.timeoutNanos = node.timing().electionNanos();
   }
 
-  // Questions
+  // The methods below answer queries from the rest of the node.
 
   /// Whether a group may grow, as far as the disks of its members are concerned.
   public boolean allowGrowth(Group<?> group) {
@@ -100,7 +103,7 @@ public final class FullDisks {
     return Quorum.ofElectedTerms(era).suffices(voters);
   }
 
-  // The turn
+  // The methods below run in each turn of the node loop.
 
   void turn(long now) {
     if (now >= judgesAt || !disks.fullNodes().equals(judged)) {
@@ -124,7 +127,8 @@ public final class FullDisks {
     return Math.min(judgesAt, actsAt);
   }
 
-  // The leader's part
+  // The methods below run on a group's leader, which decides whether the group may grow without its
+  // full members.
 
   private void judge(long now) {
     var sparing = new TreeMap<Integer, Long>();
@@ -149,8 +153,9 @@ public final class FullDisks {
     }
   }
 
-  /// Tests whether a member has room on its disk and is in step. In a sleeping group, it is enough
-  /// that the member is up, because a leader sleeps only while all such members hold all entries.
+  /// Returns a test of whether a member has room on its disk, answers the leader, and lacks few
+  /// entries. In a sleeping group, it is enough that the member has room and is up, because a
+  /// leader sleeps only while all such members hold all entries.
   private Predicate<ReplicaId> inStepWithRoom(Group<?> group) {
     var replica = group.replica();
     if (replica.isAsleep()) {
@@ -160,8 +165,8 @@ public final class FullDisks {
     return member -> hasRoom(member) && inStep.contains(member);
   }
 
-  /// Whether the voters with room have been out of step for more than a moment. They are briefly
-  /// out of step after each election, and when their group wakes up.
+  /// Whether the voters with disk space have been unresponsive or lagging for more than a moment.
+  /// They always are for a short time after each election, and when their group wakes up.
   private boolean isLasting(int group, long now, Set<Integer> doubtedNow) {
     doubtedNow.add(group);
     var last = verdicts.get(group);
@@ -169,7 +174,8 @@ public final class FullDisks {
         && (last == null || last.spared.isEmpty() || now - last.at > timeoutNanos);
   }
 
-  // Each node's part
+  // The methods below run on each node, which receives the leaders' verdicts and makes its replicas
+  // stop or resume following.
 
   void onVerdicts(long leader, GroupMessage.Verdicts message) {
     long now = node.now();
@@ -205,7 +211,9 @@ public final class FullDisks {
     }
     if (group.isLeader() || isElecting(group)) {
       replica.follow(true);
-      actsAt = now + timeoutNanos / 50; // the group grows meanwhile
+      // The next check follows soon, because the group keeps growing while this full node leads or
+      // votes.
+      actsAt = now + timeoutNanos / 50;
     } else if (group.number() == Node.DEFAULT_GROUP && needsDirectory()) {
       replica.follow(true);
     } else {

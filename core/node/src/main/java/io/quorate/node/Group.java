@@ -94,6 +94,8 @@ public final class Group<R> {
   private Consumer<ReplicaId> rejoinListener = _ -> {};
   private Consumer<ElectionEvent> electionListener = event -> {};
 
+  /// Creates this node's part in a group, and opens its replica.
+  ///
   /// @throws DamageException if the replica's journal or store is damaged
   Group(
       int number,
@@ -155,7 +157,8 @@ public final class Group<R> {
     }
   }
 
-  /// The replica has left its group, or the group is deleted.
+  /// Fails all calls and marks the replica as [Fitness#GONE], because it has left its group or the
+  /// group is deleted.
   void leave() {
     stop();
     if (judge.markGone()) {
@@ -163,7 +166,8 @@ public final class Group<R> {
     }
   }
 
-  /// Whether this replica is fit to serve, or why not. All parts of the node ask here.
+  /// Returns whether this replica is fit to serve, or why not. All parts of the node use this
+  /// method to find out.
   public Fitness fitness() {
     return judge.fitness();
   }
@@ -173,7 +177,8 @@ public final class Group<R> {
     fitnessListeners.add(action);
   }
 
-  /// See [Fitness#AWAITS_DEFAULT]. The replica votes, follows and leads meanwhile, so that the
+  /// Whether the replica refuses calls until its node has reached the quorum of `default`; see
+  /// [Fitness#AWAITS_DEFAULT]. The replica still votes, follows and leads meanwhile, so that the
   /// group's other nodes can serve.
   public boolean awaitsDefault() {
     return awaitsDefault;
@@ -190,8 +195,8 @@ public final class Group<R> {
     isCorrupt = isCorruptNow;
   }
 
-  /// Updates the replica's fitness. Called in each round while the replica is awake. A sleeping
-  /// replica needs no check, because it has a leader and lacks no entries.
+  /// Updates the replica's fitness. The node loop calls this in each round while the replica is
+  /// awake. A sleeping replica needs no check, because it has a leader and lacks no entries.
   void checkFitness(long now) {
     if (judge.look(now, leader.isKnown(), isCorrupt.test(self.node()), awaitsDefault)) {
       fitnessListeners.forEach(Runnable::run);
@@ -210,7 +215,7 @@ public final class Group<R> {
         > voters.size() / 2;
   }
 
-  /// Identifies the group in journals and messages.
+  /// Returns the number that identifies the group in journals and messages.
   public int number() {
     return number;
   }
@@ -219,7 +224,7 @@ public final class Group<R> {
     return replica;
   }
 
-  // For the services
+  // The methods below are the group's interface for the services that handle clients' calls.
 
   /// Whether the group takes calls. If so, wakes the replica. After [#stop], fails the call
   /// instead.
@@ -245,8 +250,8 @@ public final class Group<R> {
     }
   }
 
-  /// From now on, [#propose] holds commands back until this replica has applied a feature level. So
-  /// each of them is applied by the rules of that level. Barriers do not wait.
+  /// Makes [#propose] hold commands back until the state of this replica has reached a feature
+  /// level, so that each command is applied by the rules of that level. Read barriers do not wait.
   public void requireFeatureLevel(long level) {
     minFeatureLevel = level;
     if (replica.featureLevel() < level) {
@@ -295,9 +300,10 @@ public final class Group<R> {
     }
   }
 
-  /// Asks the leader to announce its next decisions at once, because something waits for them here.
-  /// Call this again on each progress while the wait lasts. The request ends after a number of
-  /// entries, not after a time, so an idle group needs no message to renew it.
+  /// Asks the leader to announce its next decisions at once, because a caller on this node waits
+  /// for them. Call this again whenever the applied index rises while the wait lasts. The request
+  /// ends after a number of entries, not after a time, so an idle group needs no message to renew
+  /// it.
   public void awaitDecisions() {
     reads.awaitDecisions();
   }
@@ -333,7 +339,8 @@ public final class Group<R> {
     }
   }
 
-  /// Sets who answers lease requests on this node. Until then it is not the lessor.
+  /// Sets the handler that answers lease requests on this node. Until this call, the node does not
+  /// act as the lessor.
   public void handleLeases(LeaseHandler handler) {
     leases.handleWith(handler);
   }
@@ -369,13 +376,14 @@ public final class Group<R> {
     eraListeners.add(listener);
   }
 
-  /// Sets who logs changes of leadership and refused votes, with their reasons.
+  /// Sets the listener that logs changes of leadership and refused votes, with their reasons.
   public void onElectionEvent(Consumer<ElectionEvent> listener) {
     electionListener = listener;
   }
 
-  /// Sets who handles a member's request to rejoin, while this replica leads. The listener takes
-  /// the member out of the group, so that it can join again empty. The member repeats its request.
+  /// Sets the listener that handles a member's request to rejoin, while this replica leads. The
+  /// listener takes the member out of the group, so that it can join again empty. The member
+  /// repeats its request.
   public void onRejoinRequest(Consumer<ReplicaId> listener) {
     rejoinListener = listener;
   }
@@ -431,7 +439,8 @@ public final class Group<R> {
     transferTo(to);
   }
 
-  /// See [Node#keepLeaders].
+  /// Asks this node and the other members not to move leaders for balance during `nanos`; see
+  /// [Node#keepLeaders].
   void keepLeaders(long nanos) {
     onKeepLeaders(nanos);
     sendToOthers(new GroupMessage.KeepLeaders(nanos));
@@ -441,7 +450,9 @@ public final class Group<R> {
     sendToOthers(message, _ -> true);
   }
 
-  /// @param isMeant chooses among the nodes of the other members
+  /// Sends a message to some of the other members of the group.
+  ///
+  /// @param isMeant selects the receivers by their node ids
   void sendToOthers(GroupMessage message, LongPredicate isMeant) {
     for (var member : replica.era().members()) {
       if (!member.equals(self) && isMeant.test(member.node())) {
@@ -480,14 +491,14 @@ public final class Group<R> {
     return leadersStayUntil;
   }
 
-  /// Since when this node has known the present leader.
+  /// Returns the time since which this node has known the present leader.
   long ledSince() {
     return leader.foundAt();
   }
 
-  // For metrics
+  // The methods below supply metrics.
 
-  /// How often a new leader was found.
+  /// Returns how many times this node has learned of a new leader of the group.
   public long leaderChanges() {
     return leader.changes();
   }
@@ -505,7 +516,7 @@ public final class Group<R> {
     return barriers.retries();
   }
 
-  /// Reads whose barrier got no answer in time.
+  /// Returns the number of reads whose barrier got no answer in time.
   public long failedBarriers() {
     return barriers.failures();
   }
@@ -527,9 +538,12 @@ public final class Group<R> {
     }
   }
 
-  // Messages from other nodes
+  // The methods below handle messages from other nodes.
 
-  /// @throws MalformedException if the bytes are not a message; then nothing was done
+  /// Decodes and handles a message from another member of the group.
+  ///
+  /// @throws MalformedException if the bytes are not a message, in which case the call has no
+  ///   effect
   void onMessage(ReplicaId from, WireReader in, BiConsumer<Long, GroupMessage.OfNode> toNode)
       throws MalformedException {
     switch (GroupMessage.CODEC.read(in)) {
@@ -570,7 +584,7 @@ public final class Group<R> {
     }
   }
 
-  /// The network suspects a node, or no longer does.
+  /// Tells the replica that the network layer suspects a node of having failed, or no longer does.
   void onSuspicion(long node, Suspicion suspicion) {
     replica.onSuspicion(node, suspicion);
   }
@@ -630,9 +644,9 @@ public final class Group<R> {
       electionListener.accept(event);
     }
 
-    /// If an image fits on the disk only without the present state, asks to leave the group and
-    /// join it again empty. `default` never does so, because a node without it would not know its
-    /// other replicas.
+    /// Handles an event in the transfer of an image. If the image fits on the disk only without the
+    /// present state, the replica asks to leave the group and join it again empty. The replica of
+    /// `default` never does so, because a node without it would not know its other replicas.
     @Override
     public void onImage(ImageEvent event) {
       wantsToRejoin =
@@ -677,7 +691,7 @@ public final class Group<R> {
     }
   }
 
-  // The turn
+  // The methods below run in each turn of the node loop.
 
   /// Whether [#turn] has something to do now.
   boolean wantsTurn(long now) {
@@ -711,7 +725,8 @@ public final class Group<R> {
     return isStopped;
   }
 
-  /// The node stops, the group is deleted, or the replica has left it: all calls fail from now on.
+  /// Makes all calls fail from now on, because the node stops, the group is deleted, or the replica
+  /// has left the group.
   public void stop() {
     isStopped = true;
     proposals.stop();

@@ -100,10 +100,11 @@ public final class GroupTable<R> {
   /// The open groups, by number.
   private final Map<Integer, Group<R>> byNumber = new TreeMap<>();
 
-  /// The same groups. Replaced by each change, so a callback may open a group during a turn.
+  /// The open groups as an immutable list. Each change replaces the list, so a callback may open a
+  /// group while the node loop iterates over it.
   private List<Group<R>> groups = List.of();
 
-  /// The groups that do not sleep. Rounds handle only these.
+  /// The groups that are not asleep. The rounds of the node loop handle only these.
   private List<Group<R>> awake = List.of();
 
   private boolean isAwakeCurrent;
@@ -135,7 +136,7 @@ public final class GroupTable<R> {
     this.images = new ImageLimits(settings.catchUpBytesPerSecond(), space);
   }
 
-  // The start of the node
+  // The methods below run while the node starts.
 
   /// Takes an item that the node has journaled before this start.
   void replay(long frame, int number, int type, Bytes content) throws MalformedException {
@@ -157,7 +158,7 @@ public final class GroupTable<R> {
   /// checkpoint of each group, so this cannot wait until the directory of groups is known.
   ///
   /// @param own the replica of `default`
-  /// @param era the era with which it begins, unless the journal knows it
+  /// @param era the era with which that replica begins, unless the journal records one
   void openAll(ReplicaId own, Era era) throws DamageException {
     var former = new FormerLogs(node.journal());
     formerLogs = former;
@@ -175,7 +176,7 @@ public final class GroupTable<R> {
     histories.clear();
   }
 
-  // Groups other than `default`
+  // The methods below open and delete the replicas of groups other than `default`.
 
   /// Begins this node's replica of a group's first era.
   ///
@@ -208,7 +209,7 @@ public final class GroupTable<R> {
     var closed = byNumber.remove(number);
     if (closed != null) {
       onChange();
-      closed.onElectionEvent(_ -> {}); // its end is no event of an election
+      closed.onElectionEvent(_ -> {}); // do not log the retirement as a loss of the leader
       closed.replica().withhold(true); // its listeners learn that it has no leader any more
       closed.leave();
       retired.put(number, closed);
@@ -261,7 +262,8 @@ public final class GroupTable<R> {
         || retired.keySet().stream().anyMatch(by::isDeleted);
   }
 
-  /// See [Node.StateMachines#erase].
+  /// Removes the dead data of the deleted groups in a range of numbers from all files, on the
+  /// storage worker; see [Node.StateMachines#erase].
   void erase(int from, int to, Consumer<Boolean> done) {
     ports.storage().run(() -> stateMachines.erase(from, to, done), () -> {});
   }
@@ -272,7 +274,7 @@ public final class GroupTable<R> {
 
   /// Reads decided entries of a group's present replica, or of an earlier one on this node.
   ///
-  /// @param then takes no entries if the journal lacks the first one
+  /// @param then receives the entries; the list is empty if the journal lacks the first one
   public void readDecided(int number, long from, int maxBytes, Consumer<List<Entry>> then) {
     var group = byNumber.get(number);
     if (group != null && group.replica().holdsEntry(from)) {
@@ -282,7 +284,7 @@ public final class GroupTable<R> {
     }
   }
 
-  // Groups that other nodes know to be deleted
+  // The methods below track the groups that this node or another one knows to be deleted.
 
   KnownGroups known() {
     return known;
@@ -298,7 +300,9 @@ public final class GroupTable<R> {
     if (known.deletions() == deletions) {
       return;
     }
-    tellDeletions(node::isDown); // a paused node finds this in its socket
+    // The nodes that count as down get the list of deleted groups, because a node that is only
+    // paused finds it in its socket when it resumes.
+    tellDeletions(node::isDown);
     for (var group : groups) {
       if (known.isDeleted(group.number())) {
         group.replica().withhold(true);
@@ -350,7 +354,9 @@ public final class GroupTable<R> {
       node.onOtherGroup();
     }
     if (known.isDeleted(number)) {
-      made.leave(); // a lagging directory has just reached its creation
+      // This node's directory of groups lags, and has only just created a group that is deleted
+      // already.
+      made.leave();
     }
     return made;
   }
@@ -393,8 +399,8 @@ public final class GroupTable<R> {
     return Math.min(most, FULL_WINDOWS * most / Math.max(1, awake().size()));
   }
 
-  /// Until this time, the node's clients count as using several groups, so each group may have
-  /// fewer bytes of proposals in flight.
+  /// Sets the time until which the node's clients count as using several groups. During that time,
+  /// each group may have fewer bytes of proposals in flight.
   public void shareUntil(long time) {
     sharedUntil = time;
   }
@@ -434,7 +440,7 @@ public final class GroupTable<R> {
     }
   }
 
-  // All groups
+  // The methods below concern all groups, including `default`.
 
   boolean hasStarted() {
     return ofDefault != null;
@@ -464,7 +470,8 @@ public final class GroupTable<R> {
     return awake;
   }
 
-  /// Sets who logs the images that the node receives. It gets the number of the group too.
+  /// Sets the listener that logs events about the images that the node receives. It also gets the
+  /// number of the group.
   public void onImage(BiConsumer<Integer, ImageEvent> listener) {
     imageListener = listener;
   }
@@ -478,7 +485,8 @@ public final class GroupTable<R> {
     return isWithheld;
   }
 
-  /// See [Replica#withhold].
+  /// Keeps all replicas of the node from taking part in their groups, or lets them take part again;
+  /// see [Replica#withhold].
   void withhold(boolean isWithheldNow) {
     if (isWithheld != isWithheldNow) {
       isWithheld = isWithheldNow;
@@ -486,7 +494,7 @@ public final class GroupTable<R> {
     }
   }
 
-  /// More frames of the journal are durable.
+  /// Tells the awake and the retired replicas that more frames of the journal have become durable.
   void onDurable() {
     awake().forEach(each -> each.replica().onDurable());
     List.copyOf(retired.values()).forEach(each -> each.replica().onDurable());
@@ -497,7 +505,8 @@ public final class GroupTable<R> {
     retired.values().forEach(each -> each.replica().close());
   }
 
-  /// See [ImageLimits#shortages].
+  /// Returns the groups whose image does not fit on the disk, with the bytes that each needs; see
+  /// [ImageLimits#shortages].
   public SortedMap<Integer, Long> shortages() {
     return images.shortages(ports.clock().getAsLong());
   }

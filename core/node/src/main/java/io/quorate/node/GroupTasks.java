@@ -12,12 +12,14 @@ import java.util.function.Consumer;
 /// is not needed has no timer. Two runs of a task never overlap. A task that chooses its own times
 /// has a [Timer].
 public final class GroupTasks {
-  /// The pause after a run that has not reached its goal.
+  /// The pause before a background task runs again after a run that has not reached its goal.
   public static final long RETRY_NANOS = 1_000_000_000;
 
-  /// Ends a run.
+  /// The callback with which a background task reports that its run has ended.
   public interface Done {
-    /// @param pauseNanos the least time until the next run
+    /// Ends the present run of the task.
+    ///
+    /// @param pauseNanos the minimum time until the next run
     void after(long pauseNanos);
   }
 
@@ -49,7 +51,8 @@ public final class GroupTasks {
     }
   }
 
-  /// The next run of a task. Of several planned runs, only the earliest takes place.
+  /// Schedules the next run of a task that chooses its own times. If several runs are planned, only
+  /// the earliest takes place.
   public final class Timer {
     private final Runnable task;
     private long plannedAt = Long.MAX_VALUE;
@@ -120,7 +123,7 @@ public final class GroupTasks {
                 }));
   }
 
-  /// Adds a task that runs only when it is planned.
+  /// Adds a task that runs only when it is scheduled through the returned timer.
   public Timer timer(Runnable task) {
     return new Timer(task);
   }

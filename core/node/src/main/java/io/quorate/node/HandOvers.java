@@ -25,8 +25,8 @@ public final class HandOvers {
     /// timeout.
     SICKNESS,
 
-    /// [FullDisks] moves the leader off this node, because its disk is full. The group grows
-    /// meanwhile, so there is no pause after a failure.
+    /// [FullDisks] moves the leader off this node, because its disk is full. The group keeps
+    /// growing until the leader has moved, so there is no pause after a failure.
     FULL_DISK
   }
 
@@ -35,7 +35,8 @@ public final class HandOvers {
 
   private final Node<?> node;
 
-  /// The successors of the hand-overs for balance and sickness that are under way.
+  /// The chosen successor for each group whose hand-over is under way, either to balance the
+  /// leaders or because this node is slow or badly connected.
   private final Map<Group<?>, ReplicaId> planned = new LinkedHashMap<>();
 
   /// When each hand-over for a full disk began.
@@ -55,7 +56,8 @@ public final class HandOvers {
     return node.timing().electionNanos() + 5 * node.links().backlogNanos(targets);
   }
 
-  /// Whether the last planned hand-overs have ended, and the pause after a failure is over.
+  /// Whether a hand-over for this reason may start now. Except for a full disk, the previous
+  /// planned hand-overs must have ended, and the pause after a failure must be over.
   boolean mayStart(Reason reason) {
     long now = node.now();
     long firstPause = node.timing().electionNanos();
@@ -69,7 +71,9 @@ public final class HandOvers {
     };
   }
 
-  /// @param why the event for the log
+  /// Starts to transfer the leadership of a group to the voter `to`.
+  ///
+  /// @param why the event to log for the operator
   void start(Group<?> group, ReplicaId to, Reason reason, ElectionEvent why) {
     if (reason == Reason.FULL_DISK) {
       forFullDisk.put(group, node.now());
@@ -92,7 +96,8 @@ public final class HandOvers {
     return next.isPresent();
   }
 
-  /// The number of hand-overs for balance and sickness that are under way.
+  /// Returns the number of hand-overs under way that balance the leaders, or that move them off
+  /// this node because it is slow or badly connected.
   int plannedCount() {
     return planned.size();
   }
@@ -106,7 +111,7 @@ public final class HandOvers {
     return forFullDisk.containsKey(group);
   }
 
-  /// No group needs to move, so earlier failures no longer count.
+  /// Resets the count of failed hand-overs, because no group needs to move any more.
   void forgetFailures() {
     failures = 0;
     node.groups().forEach(each -> each.replica().setbacks().onEnd(Work.HAND_OVER));

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 record JoinFile(Join.@Nullable Accepted accepted) {
   private static final SmallFile FILE = new SmallFile("join");
 
+  /// Reads the join file of a data directory.
+  ///
   /// @return null if there is no such file
   /// @throws DamageException if it is unreadable
   static @Nullable JoinFile read(Disk disk) throws DamageException {

@@ -14,13 +14,14 @@ import java.util.function.Predicate;
 /// but not on a slow node. Each planned change of leader uses this class. Elections do not, so a
 /// zone that is down delays no election.
 public final class LeaderChoice {
-  /// The wishes of the operator.
+  /// The operator's preferences for the zones in which the leaders of groups should be.
   public interface Preference {
     boolean isInLeaderZone(int group, long node);
   }
 
-  /// A JVM that has run for this long has compiled most of its code. A leader's speed affects all
-  /// calls, so in a rolling restart the node that has run for the longest time should lead.
+  /// The uptime after which a node's JVM counts as warmed up, because it has compiled most of its
+  /// code. A leader's speed affects all calls, so in a rolling restart the node that has run for
+  /// the longest time should lead.
   private static final long WARM_SECONDS = 60;
 
   private final Node<?> node;
@@ -51,8 +52,9 @@ public final class LeaderChoice {
     return isWellPlaced(group, other) && isWellEnough(other);
   }
 
-  /// Whether a node suits a group's leader by a clear margin. A move that only balances the leaders
-  /// needs that margin, because a small change would otherwise move the leader away again.
+  /// Whether a node is a good place for a group's leader by a clear margin. A move that only
+  /// balances the leaders needs that margin, because a small change would otherwise move the leader
+  /// away again.
   boolean suitsClearly(Group<?> group, long other) {
     return isWellPlaced(group, other)
         && node.health().of(other) == State.HEALTHY
@@ -70,9 +72,10 @@ public final class LeaderChoice {
         : !node.distances().isRemote(other, group.replica().era());
   }
 
-  /// The voter that should take over from this node, among those that pass a test. In this order,
-  /// it prefers a voter that lacks few entries, reaches the most voters, suits the group, has a JVM
-  /// that is warmed up, and has the most up-to-date log.
+  /// Returns the voter that should take over the leadership from this node, among those that pass
+  /// `isCandidate`. In this order, it prefers a voter that lacks few entries, reaches the most
+  /// voters, is a [good place][#suits] for the leader, has a JVM that is warmed up, and has the
+  /// most up-to-date log.
   public Optional<ReplicaId> successor(Group<?> group, Predicate<ReplicaId> isCandidate) {
     var replica = group.replica();
     var status = replica.status();
@@ -91,9 +94,10 @@ public final class LeaderChoice {
         .map(Status.Peer::id);
   }
 
-  /// The voter that should lead a group's next era, in which this node no longer votes: if possible
-  /// one that suits, and then the most up-to-date one. Among equal voters, the number of the group
-  /// decides, so that one node does not get all groups of a node that is drained.
+  /// Returns the voter that should lead a group's next era, in which this node no longer votes. It
+  /// prefers a voter that is a [good place][#suits] for the leader, and then the most up-to-date
+  /// one. Among equal voters, the number of the group decides, so that one node does not get all
+  /// groups of a node that is drained.
   public ReplicaId firstLeaderOfEra(Group<?> group, List<ReplicaId> voters) {
     var suited = voters.stream().filter(voter -> suits(group, voter.node())).toList();
     var candidates = suited.isEmpty() ? voters : suited;
@@ -106,7 +110,8 @@ public final class LeaderChoice {
     return best.get(group.number() % best.size()).id();
   }
 
-  /// The link to a node is open again, so that node may have restarted.
+  /// Notes that the link to a node is open again. That node may have restarted, so its JVM counts
+  /// as cold for a while.
   void onReturn(long other) {
     returnedAt.put(other, node.now());
   }

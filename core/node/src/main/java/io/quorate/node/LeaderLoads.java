@@ -6,7 +6,7 @@ import java.util.TreeMap;
 
 /// The load of the groups that a node leads, as [Group#takeLeaderLoad] counts it, per second.
 final class LeaderLoads {
-  /// The weight of the newest interval in the average.
+  /// The weight of the newest measurement in the moving average of a group's load.
   private static final double WEIGHT = 0.2;
 
   private final Map<Integer, Double> byGroup = new TreeMap<>();

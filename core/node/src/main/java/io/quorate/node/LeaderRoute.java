@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /// Sends the batches of a group to its leader.
 ///
-/// @param order orders a batch on this node
+/// @param order appends a batch to the log if this node is the leader
 /// @param era gives the present era
 record LeaderRoute(ReplicaId self, GroupHost host, Consumer<Payload.Batch> order, Supplier<Era> era)
     implements Proposals.Route {

@@ -44,19 +44,20 @@ final class LeaderSpread<R> {
   /// just returned may fail again, or be stopped for the next step of a rolling restart.
   private static final int QUIET_TIMEOUTS = 5;
 
-  /// How long leaders stay after a disk has hung. A disk that hangs again and again would otherwise
-  /// stop the writes of the same groups each time.
+  /// How long the balancing of leaders pauses after a disk has hung. A disk that hangs again and
+  /// again would otherwise stop the writes of the same groups each time.
   private static final long TROUBLE_NANOS = 60_000_000_000L;
 
-  /// The most groups that a node hands over at once because it does not suit them or is sick.
+  /// The maximum number of groups that a node hands over at once because it is a bad place for
+  /// their leaders, or is slow or badly connected.
   private static final int MAX_RETURNS = 16;
 
   /// A group with less load than this is not worth moving to even out the load. Such a group may
   /// always move to even out the numbers of leaders, whatever that does to the load.
   private static final long MIN_LOAD = 100;
 
-  /// A node hands a group over because of its load only when it has been the busiest for this many
-  /// turns. That is about half a minute.
+  /// The number of consecutive periodic checks in which a node must have been the busiest before it
+  /// hands a group over because of its load. That is about half a minute.
   private static final int BUSY_TURNS = 20;
 
   static final String LEASE_RUNS_OUT = "a lease is running out, and a new leader would renew it";
@@ -65,7 +66,7 @@ final class LeaderSpread<R> {
   private final Node<R> node;
   private final LeaderLoads loads = new LeaderLoads();
 
-  /// What each other node has last said about its leaders.
+  /// The latest report of each other node on how many groups it leads, and on their load.
   private final Map<Long, GroupMessage.Leading> reports = new TreeMap<>();
 
   private boolean hasBegun;
@@ -92,16 +93,17 @@ final class LeaderSpread<R> {
     }
   }
 
-  /// Plans the next turn after one to two election timeouts. A hand-over usually lasts one at most.
-  /// The random part lets nodes take turns, so that they rarely choose the same target at the same
-  /// time.
+  /// Schedules the next check of the leaders' balance after one to two election timeouts. A
+  /// hand-over usually lasts one timeout at most. The random part spreads the checks of the nodes,
+  /// so that they rarely choose the same target at the same time.
   private void waitForNext() {
     long timeout = node.timing().electionNanos();
     node.after(timeout + node.random().nextLong(timeout), this::turn);
   }
 
   void onSuspicion(long peer, Suspicion suspicion) {
-    // Only a change of the set counts, because a node that is down is reported repeatedly.
+    // Only a change in the set of broken links counts, because the network reports a node that is
+    // down repeatedly.
     if (suspicion == Suspicion.WITHDRAWN ? broken.remove(peer) : broken.add(peer)) {
       changedAt = node.now();
       if (suspicion == Suspicion.WITHDRAWN) {
@@ -110,7 +112,8 @@ final class LeaderSpread<R> {
     }
   }
 
-  /// A node has fallen silent, or is heard again.
+  /// Notes that a node has fallen silent or is heard again, which restarts the wait for stable
+  /// links before leaders may move.
   void onLivenessChange() {
     changedAt = node.now();
   }
@@ -147,8 +150,8 @@ final class LeaderSpread<R> {
     }
   }
 
-  /// Hands over the groups that a better node can lead. Called in each tick while this node is
-  /// sick.
+  /// Hands over the groups that a better node can lead. It is called in each tick while this node
+  /// is too slow or too badly connected to lead.
   void leaveSickNode() {
     begin();
     var handOvers = node.handOvers();
@@ -171,7 +174,7 @@ final class LeaderSpread<R> {
   }
 
   /// Reports why this node still leads a group outside of its leader zone, unless it is only
-  /// waiting for a quiet moment.
+  /// waiting for the links and the leadership to be stable.
   private void explainLeaderZone(Group<R> group) {
     var replica = group.replica();
     replica.setbacks().onEnd(Work.LEADER_ZONE);
@@ -298,7 +301,7 @@ final class LeaderSpread<R> {
     return false;
   }
 
-  /// The groups that this node may hand over to another one.
+  /// Returns the groups that this node may hand over to the node `to`.
   private Stream<Group<R>> movable(long to) {
     return node.groups().stream()
         .filter(each -> each.number() != Node.DEFAULT_GROUP && each.isLeader())
@@ -365,7 +368,8 @@ final class LeaderSpread<R> {
     return node.leaderChoice().suitsClearly(group, other) && obstacleToLead(group, other) == null;
   }
 
-  /// Why another node should not take a group over, as a cause for `Setbacks`; null if it may.
+  /// Returns why another node should not take over the leadership of a group, as a cause for
+  /// `Setbacks`, or null if it may.
   private @Nullable String obstacleToLead(Group<R> group, long other) {
     var replica = group.replica();
     var era = replica.era();

@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <R> the result of a command
 public final class Node<R> implements Scheduler {
-  /// The group that etcd clients see.
+  /// The number of the group `default`, which etcd clients see.
   public static final int DEFAULT_GROUP = 1;
 
-  /// Why a node ends its run by itself.
+  /// The reason why a node stops by itself.
   public enum End {
     /// The node has joined a cluster. It must start again, with its new ids.
     JOINED,
@@ -68,7 +68,7 @@ public final class Node<R> implements Scheduler {
     /// others.
     LEAVING,
 
-    /// See [Node#outOfService].
+    /// The node cannot serve clients; [Node#outOfService] says why.
     OUT
   }
 
@@ -77,14 +77,15 @@ public final class Node<R> implements Scheduler {
     /// Reads the states in these directories, and changes no file. Also checks the groups that the
     /// state of `default` places on this node, but that have not begun yet.
     ///
-    /// @param directories by the numbers of the groups
+    /// @param directories the directory of each state, by the number of its group
     /// @throws DamageException if the stored data do not belong together
     Map<Integer, StateMachine.Stored> inspect(long node, Map<Integer, String> directories)
         throws DamageException;
 
     /// Checks that the journal continues each stored state without a gap, and changes no file.
     ///
-    /// @param histories by the numbers of the groups, with one for `default`
+    /// @param histories what the journal holds for each group, by the group's number; it must
+    ///   include `default`
     /// @param precedingFile see [Journal.Check]
     default void requireContinuedBy(
         long node, Map<Integer, JournalHistory> histories, @Nullable String precedingFile)
@@ -103,7 +104,7 @@ public final class Node<R> implements Scheduler {
 
     /// Opens the state in a directory of a group, or an empty one if there is none.
     ///
-    /// @param disk limits its background work
+    /// @param disk the disk space that limits the state machine's background work
     StateMachine<R> open(int group, String directory, DiskRoom disk);
 
     /// Deletes what a crash has left of the groups with numbers from `from` to `to`, which is
@@ -223,7 +224,7 @@ public final class Node<R> implements Scheduler {
     after(0, () -> endListeners.forEach(listener -> listener.accept(why)));
   }
 
-  // Other nodes
+  // The next few methods concern the other nodes of the cluster.
 
   /// Takes the cluster's nodes from the replicated directory. They replace the founders once the
   /// members of the cluster have changed.
@@ -231,13 +232,13 @@ public final class Node<R> implements Scheduler {
     connections.follow(roster);
   }
 
-  /// Sets who answers empty nodes that ask to join.
+  /// Sets the handler that answers empty nodes that ask to join.
   public void handleJoins(Join.Handler handler) {
     connections.joinHandler = handler;
   }
 
-  /// Asks all nodes not to hand groups over just to spread their leaders, for this time. The
-  /// request may not reach every node.
+  /// Asks all nodes not to hand groups over just to spread their leaders during the next `nanos`
+  /// nanoseconds. The request may not reach every node.
   public void keepLeaders(long nanos) {
     group().keepLeaders(nanos);
   }
@@ -271,7 +272,8 @@ public final class Node<R> implements Scheduler {
     return journal;
   }
 
-  /// See [Journal#giveUpSpare].
+  /// Deletes the journal's prepared next segment if the disk has no free space at all, and logs
+  /// that; see [Journal#giveUpSpare].
   public void giveUpSpareSegment() {
     if (journal().giveUpSpare()) {
       log("the disk has no free space, so the journal has deleted its spare file to make some");
@@ -282,7 +284,7 @@ public final class Node<R> implements Scheduler {
     return groups.hasStarted();
   }
 
-  /// The group that etcd clients see.
+  /// Returns the group `default`, which etcd clients see.
   public Group<R> group() {
     return groups.ofDefault();
   }
@@ -292,7 +294,8 @@ public final class Node<R> implements Scheduler {
     return groups.all();
   }
 
-  /// Opens and deletes the replicas of other groups.
+  /// Returns the table of groups, which opens and deletes the replicas of groups other than
+  /// `default`.
   public GroupTable<R> table() {
     return groups;
   }
@@ -301,12 +304,12 @@ public final class Node<R> implements Scheduler {
     return eraser;
   }
 
-  /// Which disks are full or slow.
+  /// Returns the tracker of which nodes have a full or a slow disk.
   public DiskStates diskStates() {
     return diskStates;
   }
 
-  /// Decides how the groups go on while disks are full.
+  /// Returns the component that decides how the groups continue while disks are full.
   public FullDisks fullDisks() {
     return fullDisks;
   }
@@ -331,12 +334,12 @@ public final class Node<R> implements Scheduler {
     return connections.retirement;
   }
 
-  /// Calls to and from other nodes.
+  /// Returns the component that carries calls to and from other nodes.
   public PeerCalls calls() {
     return connections.calls;
   }
 
-  /// Takes the events of the network.
+  /// Returns the listener to which the network must deliver its events.
   public Network.Listener networkListener() {
     return connections.transport;
   }
@@ -345,7 +348,8 @@ public final class Node<R> implements Scheduler {
     return connections.peers.self();
   }
 
-  /// The nodes of the directory, or the founders until the cluster has been changed.
+  /// Returns the nodes of the cluster: those in the replicated directory, or the founders as long
+  /// as the members have never changed.
   public Members members() {
     return connections.peers.members();
   }
@@ -472,7 +476,7 @@ public final class Node<R> implements Scheduler {
     return ports.wallClock().getAsLong() / 1_000_000;
   }
 
-  /// The only source of randomness.
+  /// Returns the node's only source of randomness.
   public RandomGenerator random() {
     return ports.random();
   }
@@ -504,7 +508,7 @@ public final class Node<R> implements Scheduler {
     return turns.count();
   }
 
-  /// When to call [#turn] even if nothing comes in.
+  /// Returns the time at which [#turn] must be called even if no event arrives.
   public long nextDeadline() {
     return turns.nextDeadline();
   }

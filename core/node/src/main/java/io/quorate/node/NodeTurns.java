@@ -2,13 +2,16 @@ package io.quorate.node;
 
 /// The order in which a node handles its queued events: see [Node#turn].
 final class NodeTurns {
-  /// Commands are applied for this time before messages are looked at again.
+  /// The length of the time slice in which the node applies commands before it handles messages
+  /// again.
   private static final long APPLY_SLICE_NANOS = 1_000_000;
 
-  /// Rounds of one turn, before the loop reads its sockets again.
+  /// The maximum number of rounds in one turn of the node loop, before the loop reads its sockets
+  /// again.
   private static final int MAX_ROUNDS = 4;
 
-  /// A journal frame up to this size may be flushed within the turn, if nothing else waits.
+  /// The maximum size of a journal frame that the node loop may flush on its own thread, if no
+  /// other work waits.
   private static final int SMALL_FRAME_BYTES = 4000;
 
   private final Node<?> node;
@@ -41,7 +44,8 @@ final class NodeTurns {
     startup.begin(now);
   }
 
-  /// More frames of the journal are durable.
+  /// Notes that more frames of the journal have become durable, and records how long the flush
+  /// took.
   void onDurable() {
     hasNewDurable = true;
     long now = node.now();
@@ -75,8 +79,9 @@ final class NodeTurns {
   /// before any timeout. Otherwise a leader that has its followers' answers would step down, and a
   /// follower would leave a leader that was never silent.
   ///
-  /// A gap that is about as long as the last one is no stall, but the pace of an overloaded loop.
-  /// Such a loop would otherwise skip all its turns, and send no heartbeats.
+  /// A gap between turns that is about as long as the previous gap is not a stall, but the normal
+  /// pace of an overloaded loop. Such a loop would otherwise skip all its turns, and send no
+  /// heartbeats.
   private boolean isStall(long gap) {
     return gap > Math.max(node.timing().heartbeatNanos(), 2 * lastGapBetweenTurns);
   }

@@ -45,7 +45,7 @@ public final class PeerHealth {
     this.network = network;
   }
 
-  /// The state of a node. This node itself is at worst `SLOW`.
+  /// Returns the health state of a node. For this node itself, the result is at worst `SLOW`.
   public State of(long peer) {
     var lags = connections.links.sickNodes;
     if (!isReachable(peer)) {
@@ -66,7 +66,7 @@ public final class PeerHealth {
         || (connections.detector.isReachable(peer) && !connections.peers.isGone(peer));
   }
 
-  /// For how long a node has been silent if it is `DOWN`, and otherwise 0.
+  /// Returns how long a node has been silent if it is `DOWN`, and 0 otherwise.
   public long downNanos(long peer) {
     return connections.detector.downNanos(peer);
   }

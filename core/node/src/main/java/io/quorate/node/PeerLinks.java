@@ -17,11 +17,12 @@ final class PeerLinks implements Links {
   /// A link counts as full, that is saturated, if its backlog is longer than this many ticks.
   private static final int FULL_TICKS = 3;
 
-  /// The shortest retransmission timeout of TCP.
+  /// The minimum retransmission timeout of TCP. A link counts as stalled if its data stay
+  /// unacknowledged for this much longer than a round trip.
   private static final long STALL_NANOS = 200_000_000;
 
-  /// For how long a stall makes a link count as lossy. A full link may stall now and then too, so
-  /// [SickNodes] calls a node slow only if its links stall again within seconds.
+  /// How long a link counts as lossy after it has stalled. A saturated link may stall now and then
+  /// too, so [SickNodes] calls a node slow only if its links stall again within seconds.
   private static final long LOSSY_NANOS = 4_000_000_000L;
 
   private final Map<Long, Long> fullUntil = new TreeMap<>();
@@ -61,14 +62,15 @@ final class PeerLinks implements Links {
             node::log);
   }
 
-  /// A withheld node sends no report, because any message would make the others count it as up.
+  /// Sends a report about this node's links to the other nodes. A node that is withheld from the
+  /// cluster sends none, because any message would make the other nodes count it as up.
   private void report(GroupMessage message) {
     if (!node.table().isWithheld()) {
       node.group().sendToOthers(message);
     }
   }
 
-  /// Measures now and in each tick.
+  /// Starts to measure the links: once now, and then in each tick.
   void begin() {
     tick(node.now());
   }
@@ -88,7 +90,8 @@ final class PeerLinks implements Links {
     judge(now);
   }
 
-  /// Updates the round trips, and hands over the groups of this node if it is sick.
+  /// Updates the round-trip times, and hands over the groups that this node leads if it is too slow
+  /// or too badly connected.
   void judge(long now) {
     var nodes = node.members().nodes().keySet();
     var measured = new TreeMap<Long, Long>();
@@ -136,7 +139,7 @@ final class PeerLinks implements Links {
     }
   }
 
-  /// Sends a message that the other node returns.
+  /// Sends a probe to another node, which sends it back.
   void probe(long other) {
     node.group().sendToOthers(new GroupMessage.Probe(node.now(), false), each -> each == other);
   }
@@ -164,9 +167,10 @@ final class PeerLinks implements Links {
     return backlogs.nanos(other) + overloadNanos(other);
   }
 
-  /// Messages to an overloaded node wait behind its other work, so it gets a further election
-  /// timeout. An election would only add to the load. Its death is noticed as quickly as usual,
-  /// because its connections close, or its host falls silent.
+  /// Returns the extra time that a node gets to answer. Messages to an overloaded node wait behind
+  /// its other work, so it gets a further election timeout, because an election would only add to
+  /// the load. If it dies, that is noticed as quickly as usual, because its connections close or
+  /// its host falls silent.
   long overloadNanos(long other) {
     return other != node.id() && lags.isOverloaded(other) ? node.timing().electionNanos() : 0;
   }

@@ -15,8 +15,10 @@ import java.util.function.LongFunction;
 ///
 /// @param <A> the answer
 public final class Questions<A> {
-  /// Gives the answers of this node.
+  /// The source of this node's answers to one kind of question.
   public interface Source<A> {
+    /// Answers the question with the given number.
+    ///
     /// @param then takes the answer, now or later, if there is one
     void answer(long number, Consumer<A> then);
   }
@@ -43,6 +45,8 @@ public final class Questions<A> {
   private Source<A> source = (_, _) -> {};
   private long lastNumber;
 
+  /// Creates the handler for one kind of question.
+  ///
   /// @param incarnation the node's incarnation, so that answers to questions from before a restart
   ///   do not count
   Questions(

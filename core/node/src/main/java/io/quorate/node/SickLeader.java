@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses new leaders for the groups that this node leads while it is [sick][SickNodes].
+/// Chooses new leaders for the groups that this node leads while it is [sick][SickNodes], that is,
+/// too slow or too badly connected to lead.
 ///
 /// A group goes only to a voter that serves it clearly better, and never leaves its leader zone.
 /// Unlike other planned moves, this one does not wait until the links are stable, because a lossy
@@ -21,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// already sick. So an operator can make a sick node the leader, but a request from before the
 /// sickness does not prolong an outage.
 final class SickLeader {
-  /// Within this time, only one period of sickness may move groups that have a lease that is
-  /// running out. A new leader renews all short leases, so frequent moves could keep a lease from
-  /// ever expiring.
+  /// The minimum interval between two periods of sickness in which this node hands over groups
+  /// whose leases are running out. A new leader renews all short leases, so frequent moves could
+  /// keep a lease from ever expiring.
   private static final long RENEWAL_NANOS = 600_000_000_000L;
 
-  /// A hand-over with its reason.
+  /// A planned leadership transfer: the successor, and the reason to log.
   record Move(ReplicaId to, ElectionEvent why) {}
 
   private final Node<?> node;
@@ -47,7 +48,8 @@ final class SickLeader {
     return time >= node.sickNodes().symptomsSince();
   }
 
-  /// The move that a group should make now. If something forbids it, the group's [Setbacks] say so.
+  /// Returns the leadership transfer that a group should make now, if any. If something forbids it,
+  /// the obstacle is recorded in the group's [Setbacks].
   ///
   /// @param canLead whether a voter is able to take over, and reaches no fewer voters than this
   ///   node

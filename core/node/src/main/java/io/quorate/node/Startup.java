@@ -35,7 +35,8 @@ final class Startup {
   private boolean isAwaitingAdmission;
   private boolean isRemoved;
 
-  /// The time of the first turn. Other nodes can connect from then on, so the waits begin there.
+  /// The time of the node loop's first turn. Other nodes can connect only from then on, so the
+  /// timeouts of the startup are measured from this time.
   private long startedAt;
 
   private boolean hasTurned;
@@ -56,6 +57,8 @@ final class Startup {
       PeerDiskIds disks,
       LongPredicate isReachable) {}
 
+  /// Creates the startup logic of a node.
+  ///
   /// @param onRemoved runs once, when a node of the cluster says that this one is removed
   Startup(NodeSettings settings, GroupTable<?> groups, Contacts contacts, Runnable onRemoved) {
     this.settings = settings;
@@ -75,7 +78,7 @@ final class Startup {
     return groups.ofDefault().replica();
   }
 
-  /// The groups of the journal are open.
+  /// Begins the startup sequence, once the groups found in the journal are open.
   void begin(long now) {
     startedAt = now;
     guard.open();
@@ -106,7 +109,8 @@ final class Startup {
     enrolment.ask(disks.disk(), () -> !replica().hasBegun());
   }
 
-  /// See [io.quorate.replica.ports.Liveness#hasAnswered].
+  /// Whether a node has answered this node's handshake, refuses connections, or has left the
+  /// cluster; see [io.quorate.replica.ports.Liveness#hasAnswered].
   boolean hasAnswered(long node) {
     return admission.hasHeardFrom(node) || peers.isGone(node);
   }
@@ -115,7 +119,8 @@ final class Startup {
     return otherVoters.stream().allMatch(this::hasAnswered);
   }
 
-  /// Acts on the latest answers of other nodes.
+  /// Advances the startup in each turn of the node loop, according to the latest answers of the
+  /// other nodes.
   void turn(long now) {
     if (!hasTurned) {
       hasTurned = true;
@@ -167,7 +172,8 @@ final class Startup {
 
   /// The earliest time at which this node may found a cluster. It waits for the other founders,
   /// because any of them may belong to a running cluster. A sole founder has no node to ask. It may
-  /// have lost its data directory, so it waits whether members of its former cluster connect to it.
+  /// have lost its data directory, so it waits to see whether members of its former cluster connect
+  /// to it.
   private long foundsAt() {
     if (otherVoters.isEmpty()) {
       return startedAt + settings.start().listenNanos();
@@ -208,7 +214,8 @@ final class Startup {
                 each -> !roster.leaving().contains(each.node()) && isReachable.test(each.node()));
   }
 
-  /// See [Node#outOfService].
+  /// Returns why the startup keeps the node from serving clients, or null if it does not; see
+  /// [Node#outOfService].
   @Nullable String outOfService() {
     var obstacle = enrolment.obstacle();
     if (retirement.reason() != null) {

@@ -73,7 +73,8 @@ final class ApplyDriver {
         });
   }
 
-  /// When the state machine is to be flushed, or a delayed entry is due.
+  /// Returns the time at which the state machine must be flushed or a delayed entry may be applied,
+  /// whichever comes first.
   long nextDeadline() {
     return Math.min(flushAt, applier.delay().nextDeadline());
   }

@@ -17,7 +17,8 @@ final class DecisionRate {
     }
   }
 
-  /// Estimates how many entries the group decides within a time, plus 50 % because the rate varies.
+  /// Estimates how many entries the group decides in `nanos` nanoseconds, and adds 50 % because the
+  /// rate varies.
   long entriesWithin(long nanos) {
     return (long) (1.5 * perNano * nanos);
   }

@@ -65,14 +65,15 @@ final class EraChange {
     return replica.era();
   }
 
-  // The first era of this start
+  // The methods below enter the first era after the replica has been opened.
 
   /// Continues in the era of the journal, or in the era of the state if it is later.
   void restore(JournalHistory history, StateMachine.Durable state) {
     var records = history.records();
     var ofState = state.metadata().isEmpty() ? era() : ReplicaMetadata.of(state).era();
     if (ofState.number() > era().number()) {
-      // The state has applied the stop-sign, but the start of the next era was not durable.
+      // The state machine has applied the stop-sign, but the journal record that starts the next
+      // era was not durable. So the replica starts that era now.
       records = List.of();
       start(ofState);
     }
@@ -98,8 +99,9 @@ final class EraChange {
     catchUp.onBehind(firstSource(), era().base());
   }
 
-  /// The member that a joining replica first asks for an image. The best is a voter that is up and
-  /// near, and is not the leader, which has more to do than the others.
+  /// Returns the member that a joining replica first asks for an image. It prefers a voter that is
+  /// up and nearby, and that is not the leader, because the leader has more work than the other
+  /// members.
   private ReplicaId firstSource() {
     return replica.others().stream()
         .max(
@@ -110,7 +112,7 @@ final class EraChange {
         .orElseThrow();
   }
 
-  // From one era to the next
+  // The methods below take the replica from one era to the next.
 
   /// Enters the era if this is the first step in it.
   void beforeStep() {
@@ -121,7 +123,8 @@ final class EraChange {
     }
   }
 
-  /// Passes decided entries on, and notes a stop-sign at their end.
+  /// Passes decided entries to the applier. If the last one is a stop-sign, the replica notes that
+  /// its era is ending.
   void onDecided(List<Entry> entries) {
     for (var entry : entries) {
       require(!isEnding(), "entry %d is decided behind a stop-sign", entry.index());
@@ -177,7 +180,8 @@ final class EraChange {
     gate.stepAfter(eraFrame);
   }
 
-  /// Drops everything of the present era, and waits for the next one.
+  /// Drops the consensus machine and the held messages of the present era, and waits to enter the
+  /// next era.
   void moveTo(Era next) {
     var known = replica.hasBegun() ? era().voters() : List.<ReplicaId>of();
     var newVoters =
@@ -196,12 +200,13 @@ final class EraChange {
     replica.moveTo(new ReplicaState.Waiting(newVoters, listensUntil));
   }
 
-  /// See [EraAnnouncer.ReplicaAccess#mayAnnounce].
+  /// Whether this replica may tell other replicas its era; see
+  /// [EraAnnouncer.ReplicaAccess#mayAnnounce].
   boolean mayAnnounce() {
     return replica.hasBegun() && !replica.isWithheld() && eraFrame <= ports.journal().durable();
   }
 
-  // Messages
+  // The methods below deliver, hold back or drop consensus messages according to their era.
 
   void onMachineMessage(ReplicaId from, ReplicaMessage.OfMachine message)
       throws MalformedException {
@@ -234,7 +239,7 @@ final class EraChange {
       try {
         onMachineMessage(message.from(), message.content());
       } catch (MalformedException e) {
-        // Dropped, as if the network had lost it.
+        // A malformed message is dropped, as if the network had lost it.
       }
     }
   }

@@ -17,14 +17,15 @@ record HangDetector(
   /// How many timeouts the preparation of a command that scans many keys may take.
   private static final int PREPARATION_TIMEOUTS = 10;
 
-  /// For how long the running flush of the journal or the wait for storage has lasted; 0 if there
-  /// is neither.
+  /// Returns how long the running journal flush or the present wait for storage has lasted, or 0 if
+  /// there is neither.
   long delayNanos(long now) {
     long deadline = deadline();
     return deadline == Long.MAX_VALUE ? 0 : Math.max(0, now - (deadline - timeoutNanos));
   }
 
-  /// When the work that is under way counts as hanging; `Long.MAX_VALUE` if there is none.
+  /// Returns the time from which the running journal flush or wait for storage counts as hanging,
+  /// or `Long.MAX_VALUE` if there is neither.
   private long deadline() {
     long flushing = journal.flushingSince();
     long waiting = applier.waitingSince();

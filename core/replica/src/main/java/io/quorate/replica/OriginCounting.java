@@ -33,8 +33,9 @@ import java.util.function.Consumer;
 /// No message of this class is sent again. If one is lost, the origin hears the decision from the
 /// leader.
 final class OriginCounting {
-  /// The acknowledgements that this voter still has to send to an origin. They reach up to the
-  /// origin's last marked entry.
+  /// The acknowledgements that this voter still owes to a distant replica that counts them itself
+  /// for its own writes. They extend up to the last entry that the leader has marked for that
+  /// replica.
   private static final class Debt {
     long marked;
     long told;
@@ -45,7 +46,8 @@ final class OriginCounting {
   private final ReplicaMessage.Sender sender;
   private final Consumer<Runnable> whenDurable;
 
-  /// The last entry of each far origin that the present step has journaled.
+  /// For each distant replica that counts acknowledgements itself, the index of the last entry that
+  /// it proposed and that the present step has journaled.
   private final Map<ReplicaId, Long> fresh = new TreeMap<>();
 
   /// The era and the term to which all state below belongs.
@@ -55,11 +57,14 @@ final class OriginCounting {
 
   private final Map<ReplicaId, Debt> debts = new TreeMap<>();
 
-  /// As an origin: its undecided marked entries, and how far each voter holds the log.
+  /// The state for counting the acknowledgements of this replica's own writes: its undecided
+  /// entries that the leader has marked, and how far each voter holds the log.
   private final TreeSet<Long> ownMarks = new TreeSet<>();
 
   private final Map<ReplicaId, Long> acknowledged = new TreeMap<>();
 
+  /// Creates the counting of acknowledgements for one replica.
+  ///
   /// @param whenDurable runs an action once all records so far are durable
   OriginCounting(
       Participation replica,
@@ -72,7 +77,8 @@ final class OriginCounting {
     this.whenDurable = whenDurable;
   }
 
-  // As the leader
+  // The methods below run on the leader, which marks the entries whose proposing replica may count
+  // the acknowledgements itself.
 
   void onJournaled(List<Entry> entries) {
     if (!replica.leadership().isLedBy(replica.id())) {
@@ -86,6 +92,9 @@ final class OriginCounting {
     }
   }
 
+  /// Runs after each consensus step: marks the new entries of distant proposers, sends the
+  /// acknowledgements that are due, and counts those received.
+  ///
   /// @param before the leadership before the step. The entries that the step has journaled are
   ///   known to be this leader's own only if the leadership is still the same
   void afterStep(Leadership before) {
@@ -107,7 +116,8 @@ final class OriginCounting {
     replica.era().voters().forEach(voter -> send(voter, mark));
   }
 
-  // As a voter
+  // The methods below run on each voter, which sends its acknowledgements directly to the replica
+  // that proposed a marked entry.
 
   private void send(ReplicaId to, ReplicaMessage.OfCounting message) {
     if (to.equals(replica.id())) {
@@ -176,7 +186,8 @@ final class OriginCounting {
     debts.values().removeIf(debt -> debt.told >= debt.marked);
   }
 
-  // As the origin
+  // The methods below run on the replica that proposed a marked entry, which counts the
+  // acknowledgements and decides the entry.
 
   private void count() {
     if (ownMarks.isEmpty()) {
@@ -190,7 +201,7 @@ final class OriginCounting {
     }
   }
 
-  /// Entries up to this index are decided, so their acknowledgements need not be counted any more.
+  /// Stops counting acknowledgements for the entries up to `index`, because they are decided.
   void onDecided(long index) {
     if (!ownMarks.isEmpty()) {
       ownMarks.headSet(index, true).clear();

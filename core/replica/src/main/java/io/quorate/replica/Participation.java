@@ -14,8 +14,8 @@ import io.quorate.replica.ports.ReplicaListener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a replica takes part in its group now: its [ReplicaState], the machine of its era, and the
-/// leadership that its listener knows.
+/// The present way in which a replica takes part in its group: its [ReplicaState], the consensus
+/// machine of its era, and the leadership that was last reported to its listener.
 final class Participation {
   private final ReplicaSettings settings;
   private final ReplicaPorts ports;
@@ -33,7 +33,9 @@ final class Participation {
   /// the node may withhold a replica in any state, and transitions continue meanwhile.
   private boolean isWithheld;
 
-  /// @param restored the era in the journal; null if the group has not begun here
+  /// Creates the initial state of a replica that has just been opened.
+  ///
+  /// @param restored the era found in the journal; null if the group has not begun on this node
   Participation(
       ReplicaSettings settings,
       ReplicaPorts ports,
@@ -93,12 +95,13 @@ final class Participation {
     return !machine.isMember() && hasBegun() && era().number() >= id().era();
   }
 
-  /// Whether proposals and reads may wait for the machine's next step.
+  /// Whether proposals and reads may be queued for the next step of the consensus machine.
   boolean takesRequests() {
     return machine.isMember() && !(state instanceof ReplicaState.Joining);
   }
 
-  /// The replica's standing; null unless it takes part in its era. A withheld replica has none,
+  /// Returns the term and log position that the replica can report to other nodes, or null unless
+  /// it takes part in its era. A replica that the node withholds from the cluster reports none,
   /// because it may have lost the records of its promises.
   @Nullable Standing standing() {
     return state instanceof ReplicaState.Active && !isWithheld ? machine.standing() : null;
@@ -118,7 +121,8 @@ final class Participation {
         && ports.clock().getAsLong() < waiting.listensUntil();
   }
 
-  /// When the replica stops waiting for new voters; `Long.MAX_VALUE` if it waits for none.
+  /// Returns the time at which the replica stops waiting to hear from the new voters of its era, or
+  /// `Long.MAX_VALUE` if it waits for none.
   long nextDeadline() {
     return state instanceof ReplicaState.Waiting waiting && isListening(waiting)
         ? waiting.listensUntil()

@@ -65,7 +65,7 @@ public final class Replica<R> {
 
   /// Checks that the state machine began with the same snapshot as the group.
   ///
-  /// @throws DamageException if not: its data were replaced or deleted
+  /// @throws DamageException if it did not, which means that its data were replaced or deleted
   public void requireOrigin(long origin) throws DamageException {
     parts.requireOrigin(origin);
   }
@@ -124,12 +124,12 @@ public final class Replica<R> {
     return parts.participation.consensus();
   }
 
-  /// See [StateMachine#featureLevel()].
+  /// Returns the feature level of the replica's state; see [StateMachine#featureLevel()].
   public long featureLevel() {
     return parts.stateMachine.featureLevel();
   }
 
-  // Inputs, handled by the next step
+  // The methods below queue inputs, which the next step handles.
 
   /// Appends a batch to the log if this replica leads, unless it has appended that batch before. A
   /// replica that does not lead refuses the batch.
@@ -186,16 +186,17 @@ public final class Replica<R> {
     consensus().add(new Input.Propose(new Payload.NoOp()));
   }
 
-  /// Proposes a stop-sign, if this replica leads. [#era()] shows whether it was decided.
+  /// Proposes a stop-sign, if this replica leads. Once the stop-sign is decided, [#era()] returns
+  /// the next era.
   ///
-  /// @param next see [Era#next]
+  /// @param next the era that is to follow; see [Era#next]
   public void proposeStopSign(Era next) {
     require(next.number() == era().number() + 1, "era %s cannot follow %s", next, era());
     wake();
     consensus().add(new Input.Propose(new Payload.StopSign(next)));
   }
 
-  /// The network suspects a node, or no longer does.
+  /// Tells the replica that the network layer suspects a node of having failed, or no longer does.
   public void onSuspicion(long node, Input.Suspicion suspicion) {
     if (parts.participation.state() instanceof ReplicaState.Created) {
       return;
@@ -217,7 +218,7 @@ public final class Replica<R> {
     }
   }
 
-  /// A message from another replica of the group.
+  /// Handles a message from another replica of the group.
   ///
   /// @throws MalformedException if the bytes are not a message; it is dropped
   public void onMessage(ReplicaId from, WireReader in) throws MalformedException {
@@ -256,7 +257,7 @@ public final class Replica<R> {
     parts.catchUpSource.offerImages(isOffering);
   }
 
-  // A full disk
+  // The methods below let a replica with a full disk stop following the log.
 
   /// Stops following the group's log, or follows it again. A replica that does not follow acts as
   /// if it were cut off, so its log does not grow. It [catches up][CatchUp] only if the group's
@@ -275,17 +276,19 @@ public final class Replica<R> {
     return parts.isFollowing;
   }
 
-  /// The leader has reported the size of the group to a replica that does not follow.
+  /// Handles the leader's report of the group's size, which it sends to a replica that has stopped
+  /// following the log.
   public void onGroupSize(ReplicaId leader, long bytes) {
     parts.catchUp.onGroupSize(leader, bytes);
   }
 
-  /// See [StateMachine#sizeBytes].
+  /// Returns the size of the replica's state; see [StateMachine#sizeBytes].
   public long sizeBytes() {
     return parts.stateMachine.sizeBytes();
   }
 
-  // Sleeping
+  // The methods below concern sleep: the replicas of an idle group take no steps and send no
+  // heartbeats.
 
   public boolean isAsleep() {
     return parts.sleeper.isAsleep();
@@ -296,22 +299,25 @@ public final class Replica<R> {
     parts.sleeper.wake();
   }
 
-  /// See `Liveness.isDown`. Unlike [#status], this is also current while the replica sleeps.
+  /// Whether a member's node is down; see `Liveness.isDown`. Unlike [#status], the answer is also
+  /// current while the replica sleeps.
   public boolean isDown(ReplicaId member) {
     return parts.isDown(member);
   }
 
-  /// A node has been silent for an election timeout.
+  /// Tells the replica that a node has been silent for an election timeout. This may wake a
+  /// sleeping replica.
   public void onNodeDown(long node) {
     parts.sleeper.onNodeDown(node);
   }
 
-  /// A node that was down is heard again, or its disk has room again.
+  /// Tells the replica that a node which was down is heard again, or that a node's full disk has
+  /// room again.
   public void onNodeUp() {
     parts.sleeper.onNodeUp();
   }
 
-  // Stepping the consensus machine
+  // The methods below step the consensus machine.
 
   /// Whether [#step] has something to do now.
   public boolean wantsStep(long now) {
@@ -328,8 +334,8 @@ public final class Replica<R> {
     return parts.ports.liveness().silentNodes();
   }
 
-  /// Withholds the replica, or lets it take part again. While withheld it takes no steps and sends
-  /// nothing.
+  /// Keeps the replica from taking part in its group, or lets it take part again. A withheld
+  /// replica takes no steps and sends nothing.
   public void withhold(boolean isWithheldNow) {
     parts.participation.withhold(isWithheldNow);
   }
@@ -349,12 +355,13 @@ public final class Replica<R> {
     return now >= parts.hangs.deadline(timeouts);
   }
 
-  /// For how long journal or storage have not answered; 0 if nothing waits for them.
+  /// Returns how long the journal or the storage has been unresponsive, or 0 if nothing waits for
+  /// them.
   public long diskDelayNanos(long now) {
     return parts.hangs.delayNanos(now);
   }
 
-  /// For how long the replica has lacked entries that it knows to be decided.
+  /// Returns how long the replica has lacked entries that it knows to be decided.
   public long behindNanos(long now) {
     return parts.catchUp.behindNanos(now);
   }
@@ -388,12 +395,13 @@ public final class Replica<R> {
     parts.eraChange.afterStep();
   }
 
-  /// More frames of the journal are durable.
+  /// Called when more journal frames have become durable. Releases the messages and actions that
+  /// waited for them.
   public void onDurable() {
     parts.gate.onDurable(parts.participation.isWithheld());
   }
 
-  // Applying
+  // The methods below apply decided entries to the state machine.
 
   /// Whether [#apply] has something to do now.
   public boolean wantsApply() {
@@ -405,11 +413,11 @@ public final class Replica<R> {
     parts.applying.apply(budgetNanos);
   }
 
-  // Checkpoints
+  // The methods below write checkpoints and release old journal segments.
 
-  /// A new journal segment begins. If the group has items that wait for the next flush, the replica
-  /// writes its checkpoint now, ahead of those items. Otherwise it may write the checkpoint later,
-  /// but before its next item.
+  /// Called when a new journal segment begins. If the group has items that wait for the next flush,
+  /// the replica writes its checkpoint now, ahead of those items. Otherwise it may write the
+  /// checkpoint later, but before its next item.
   public void onNewSegment() {
     if (parts.log.onNewSegment()) {
       writeCheckpointIfDue();
@@ -451,9 +459,9 @@ public final class Replica<R> {
     return parts.log.needsCheckpoint();
   }
 
-  // Timers
+  // The methods below handle the replica's timers.
 
-  /// When to call [#step] or [#tick] even if nothing comes in.
+  /// Returns the time at which [#step] or [#tick] must be called even if no input arrives.
   public long nextDeadline() {
     long deadline = Math.min(parts.applying.nextDeadline(), parts.catchUpSource.nextDeadline());
     deadline = Math.min(deadline, parts.readers.nextDeadline());
@@ -468,7 +476,8 @@ public final class Replica<R> {
     return Math.min(deadline, parts.catchUp.nextDeadline());
   }
 
-  /// Does what is due, except for the consensus machine's step.
+  /// Handles all of the replica's expired timers, except those of the consensus machine, which its
+  /// step handles.
   public void tick(long now) {
     consensus()
         .onSlept(
@@ -484,7 +493,7 @@ public final class Replica<R> {
     parts.sleeper.tick(now);
   }
 
-  // State, for others
+  // The methods below report the replica's state to the rest of the node.
 
   /// The members that have just answered this leader and lack few entries, and the leader itself.
   /// Empty if this replica does not lead. Answers from before a sleep do not count.
@@ -549,7 +558,8 @@ public final class Replica<R> {
     return parts.setbacks;
   }
 
-  /// Whether the state of another replica is replacing the one here.
+  /// Whether an image of another replica's state is being installed to replace this replica's
+  /// state.
   public boolean isInstalling() {
     return parts.catchUp.isInstalling();
   }
@@ -559,8 +569,8 @@ public final class Replica<R> {
     return parts.applied();
   }
 
-  /// When applying began for the batch whose callers get their results now, in monotonic
-  /// nanoseconds.
+  /// Returns the time, in monotonic nanoseconds, at which the replica began to apply the batch
+  /// whose callers are now getting their results.
   public long ownBatchBegunAt() {
     return parts.applier.ownBatchBegunAt();
   }
@@ -570,7 +580,8 @@ public final class Replica<R> {
     return parts.decided();
   }
 
-  /// The consensus machine's own view. Its role is `waiting` until the era is entered.
+  /// Returns the status that the consensus machine reports. Its role is `waiting` until the replica
+  /// has entered the era.
   public Status status() {
     return consensus().status();
   }
@@ -587,7 +598,7 @@ public final class Replica<R> {
     parts.reader.read(from, status().last(), then);
   }
 
-  /// Whether the journal still has an entry.
+  /// Whether the journal still holds the entry with this index.
   public boolean holdsEntry(long index) {
     return parts.index.holds(index);
   }

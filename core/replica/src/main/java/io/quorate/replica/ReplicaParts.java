@@ -64,7 +64,8 @@ final class ReplicaParts<R>
   final Setbacks setbacks = new Setbacks();
   final DecisionRate rate = new DecisionRate();
 
-  /// See [Replica#follow].
+  /// Whether the replica follows its group's log, which it may stop doing when its disk is full;
+  /// see [Replica#follow].
   boolean isFollowing = true;
 
   ReplicaParts(
@@ -166,7 +167,7 @@ final class ReplicaParts<R>
 
   /// Checks that the state machine began with the same snapshot as the group.
   ///
-  /// @throws DamageException if not: its data were replaced or deleted
+  /// @throws DamageException if it did not, which means that its data were replaced or deleted
   void requireOrigin(long origin) throws DamageException {
     if (origin != stateMachine.origin()) {
       throw new DamageException(
@@ -182,7 +183,8 @@ final class ReplicaParts<R>
     return eras.after(applied());
   }
 
-  /// See [Replica#writeCheckpointIfDue].
+  /// Writes a checkpoint if the present journal segment lacks one; see
+  /// [Replica#writeCheckpointIfDue].
   boolean writeCheckpointIfDue() {
     boolean isDue = log.isCheckpointDue();
     if (isDue) {

@@ -4,7 +4,7 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
 import java.util.function.Function;
 
-/// What is fixed for the life of a replica.
+/// The settings that are fixed for the life of a replica.
 ///
 /// @param group the group's number, in journal and messages
 /// @param self the consensus machine's own identity and settings

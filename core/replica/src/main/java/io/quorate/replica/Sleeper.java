@@ -30,12 +30,13 @@ import java.util.function.LongSupplier;
 ///
 /// A group with leader leases never sleeps, because leases need a clock that keeps running.
 final class Sleeper {
-  /// Election timeouts without a change, after which the leader falls asleep.
+  /// The number of election timeouts without any activity after which the leader puts its group to
+  /// sleep.
   private static final int PATIENCE_TIMEOUTS = 3;
 
   private static final long AWAKE = Long.MAX_VALUE;
 
-  /// The replica that sleeps.
+  /// The access that a [Sleeper] has to the replica that it puts to sleep.
   interface ReplicaAccess extends ReplicaMessage.Sender {
     Era era();
 
@@ -53,6 +54,8 @@ final class Sleeper {
 
     void onAsleep();
 
+    /// Called when the replica wakes up.
+    ///
     /// @param pausedNanos how long the clock of the consensus machine has stood still
     void onAwake(long pausedNanos);
 
@@ -71,6 +74,8 @@ final class Sleeper {
   private long lastInput;
   private long nextSearch = Long.MIN_VALUE;
 
+  /// Creates the sleep control of a replica, which is awake at first.
+  ///
   /// @param isEnabled whether the replica may sleep at all
   Sleeper(
       ReplicaAccess replica, boolean isEnabled, Self self, LongSupplier clock, Liveness liveness) {
@@ -92,7 +97,7 @@ final class Sleeper {
     return awakeSince;
   }
 
-  // Waking up
+  // The methods below wake a sleeping replica.
 
   /// Wakes the replica or keeps it awake, because the group has work or may have some.
   void wake() {
@@ -103,7 +108,7 @@ final class Sleeper {
     }
   }
 
-  /// Whether a message ends the sleep.
+  /// Whether a received message wakes this replica from its sleep.
   ///
   /// The answers to a leader's last heartbeats reach the leader when it already sleeps. They do not
   /// wake it, but wait as inputs of the consensus machine. Otherwise a group with distant members
@@ -122,6 +127,8 @@ final class Sleeper {
     return !hasCrossedNotice;
   }
 
+  /// Wakes this replica and its leader.
+  ///
   /// @param countedNanos how much of the sleep counts for the timers of the consensus machine
   private void wakeUp(long countedNanos) {
     long now = clock.getAsLong();
@@ -140,7 +147,8 @@ final class Sleeper {
     }
   }
 
-  /// A node has been silent for an election timeout.
+  /// Handles a node that has been silent for an election timeout. A sleeping follower wakes up if
+  /// that node has its leader, and a sleeping leader wakes up if it has lost its quorum.
   void onNodeDown(long node) {
     var leader = replica.leadership().leader();
     if (!isAsleep() || leader == null) {
@@ -153,7 +161,8 @@ final class Sleeper {
     }
   }
 
-  /// A node that was down is heard again, or its disk has room again.
+  /// Called when a node that was down is heard again, or its disk has room again. A leader then
+  /// wakes the members that lag.
   void onNodeUp() {
     if (isEnabled && leads()) {
       wakeLagging();
@@ -170,7 +179,7 @@ final class Sleeper {
   private void wakeLagging() {
     for (var member : othersUp(replica.era())) {
       if (!isCurrent(member.node(), replica.status())) {
-        wake(); // also delays the next attempt
+        wake(); // this also delays the leader's next attempt to fall asleep
         replica.wake(member);
       }
     }
@@ -187,7 +196,7 @@ final class Sleeper {
     }
   }
 
-  // Falling asleep
+  // The methods below put an idle replica to sleep.
 
   private boolean maySleep() {
     return isEnabled && replica.era().options().leaseMillis() == 0 && replica.isAtRest();
@@ -217,7 +226,8 @@ final class Sleeper {
     sleep();
   }
 
-  /// The leader has fallen asleep.
+  /// Handles the leader's notice that it has fallen asleep. This follower sleeps too if it may and
+  /// is up to date, and otherwise wakes the leader.
   void onSleep(ReplicaId from, ReplicaMessage.Sleep sleep) {
     if (isAsleep() || sleep.era() != replica.era().number()) {
       return;
@@ -229,7 +239,8 @@ final class Sleeper {
     }
   }
 
-  /// Whether something other than a heartbeat has happened lately.
+  /// Whether it is too early to fall asleep, because something other than a heartbeat has happened
+  /// recently.
   private boolean isPatient(long now) {
     return now - lastInput < PATIENCE_TIMEOUTS * self.timing().electionNanos();
   }

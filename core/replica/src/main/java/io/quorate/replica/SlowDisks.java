@@ -9,7 +9,7 @@ import java.util.List;
 /// while no leader is known, the election timers run slower, so that an election has time for the
 /// flushes that it needs.
 final class SlowDisks {
-  /// A disk hangs only if it takes this many times as long as the disks of a quorum.
+  /// A disk counts as hanging only if it takes this many times as long as the disks of a quorum.
   private static final int SLOWER_THAN_OTHERS = 3;
 
   /// The number of consecutive journal flushes that an election needs. Each of them may have to
@@ -18,7 +18,8 @@ final class SlowDisks {
 
   private static final int MAX_STRETCH = 12;
 
-  /// Each call lets the timers advance by at least this much, so that they reach their deadline.
+  /// While the election timers are slowed down, they still advance by at least this much in each
+  /// update, so that they reach their deadline.
   private static final long MIN_STEP_NANOS = 1_000_000;
 
   private final ReplicaId self;

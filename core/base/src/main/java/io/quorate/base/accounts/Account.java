@@ -18,7 +18,7 @@ public final class Account {
   private final int level;
   private final Map<Object, Account> children = new LinkedHashMap<>();
 
-  /// The charges that are open on this account itself.
+  /// The number of open charges on this account itself, without those of its children.
   private int charges;
 
   private long bytes;
@@ -30,7 +30,8 @@ public final class Account {
     this.level = parent == null ? 0 : parent.level + 1;
   }
 
-  /// The name of the group or user, or the address. It is empty if that is unknown.
+  /// Returns the name of the account: that of its group or user, or its address. The name is empty
+  /// if it is unknown.
   public String name() {
     return key instanceof Client client ? client.address() : key.toString();
   }
@@ -51,7 +52,7 @@ public final class Account {
     return parent;
   }
 
-  /// 0 for the root, and 4 for a connection.
+  /// Returns the depth of the account in the tree: 0 for the root, and 4 for a connection.
   int level() {
     return level;
   }
@@ -70,7 +71,8 @@ public final class Account {
     return child;
   }
 
-  /// This account's part of an amount that is divided equally on each level.
+  /// Returns this account's share of `amount`, if each account from the root down divides its share
+  /// equally among its children.
   long partOf(long amount) {
     return parent == null ? amount : parent.partOf(amount) / Math.max(1, parent.children.size());
   }
@@ -91,7 +93,8 @@ public final class Account {
     charges++;
   }
 
-  /// Removes the accounts that no call or connection uses any more.
+  /// Counts a charge of this account as closed, and removes the accounts that no call or connection
+  /// uses any more.
   void onChargeClosed() {
     charges--;
 

@@ -16,16 +16,17 @@ import java.util.Map;
 /// a sixteenth of the limit free for those that are small on a higher level. Many connections then
 /// cannot crowd out another address, nor many addresses another user, nor many users another group.
 public final class AccountTree {
-  /// Stands for the group of a call whose caller is not known. No group can have this name.
+  /// The group name under which calls from unknown callers are accounted. No real group can have
+  /// this name.
   public static final String STRANGERS = "(strangers)";
 
-  /// The least interval between two checks of the streams that wait for memory. There may be many
+  /// The minimum interval between two checks of the streams that wait for memory. There may be many
   /// such streams.
   private static final long WAKE_NANOS = 5_000_000;
 
   /// The clock, the timers and the log of the node.
   public interface Ports {
-    /// In monotonic nanoseconds.
+    /// Returns the monotonic time in nanoseconds.
     long now();
 
     void after(long delayNanos, Runnable action);
@@ -46,7 +47,9 @@ public final class AccountTree {
   private long uses;
   private boolean isWakePlanned;
 
-  /// @param descriptors the file descriptors that the connections of clients may take
+  /// Creates a tree with a limit on the memory of all clients.
+  ///
+  /// @param descriptors the number of file descriptors that the connections of clients may use
   public AccountTree(long limit, long descriptors, Ports ports) {
     this.limit = limit;
     this.maxConnections = Math.min(descriptors, limit / 2 / Prices.CONNECTION_BYTES);
@@ -85,7 +88,7 @@ public final class AccountTree {
 
   /// Opens the charge of a call that has no connection of its own.
   ///
-  /// @param end ends the call if it is evicted
+  /// @param end the action that ends the call if it is evicted
   public Charge openAlone(String address, Runnable end, long bytes) {
     return new Client(this, address, end, false).open(bytes);
   }
@@ -99,7 +102,7 @@ public final class AccountTree {
     return limit;
   }
 
-  /// All memory that counts for the limit.
+  /// Returns the total memory that counts towards the limit.
   public long bytes() {
     return root.bytes() + replicatedBytes;
   }
@@ -130,7 +133,7 @@ public final class AccountTree {
     return ++uses;
   }
 
-  // Room
+  // The methods below decide whether an account has room for more memory.
 
   boolean hasRoom(Charge charge, long more) {
     boolean fits = fits(charge, more, 0, bytes());
@@ -150,8 +153,10 @@ public final class AccountTree {
     return earlier > 0 && !fits(charge, more, earlier, held);
   }
 
+  /// Whether a charge may grow by `more` bytes.
+  ///
   /// @param margin the bytes that must remain of the account's share
-  /// @param held the bytes of all accounts
+  /// @param held the bytes that all accounts hold together
   private boolean fits(Charge charge, long more, long margin, long held) {
     // A node that holds little memory admits any amount, so that even the largest response fits.
     if (held + more <= limit / 4 * 3 || held <= limit / 16) {
@@ -199,13 +204,15 @@ public final class AccountTree {
     }
   }
 
+  /// Records that the unread responses of a charge have changed by `more` bytes.
+  ///
   /// @param left the unread bytes of the charge after the change
   void onUnread(Charge charge, long more, long left) {
     unreadBytes += more;
     evictions.onUnread(charge, more, left);
   }
 
-  // Streams and responses that wait
+  // The methods below manage the streams and responses that wait for memory.
 
   void await(Charge charge, long more, boolean isResponse, Runnable then) {
     waiters.put(charge, new Waiter(more, isResponse, then));
@@ -237,7 +244,8 @@ public final class AccountTree {
       var waiter = waiters.get(charge);
 
       if (waiter != null && mayContinue(charge, waiter, bytes() + promised)) {
-        promised += waiter.isResponse ? 0 : waiter.bytes; // a response reserves its own memory
+        // A waiting response is not counted here, because it reserves its memory itself.
+        promised += waiter.isResponse ? 0 : waiter.bytes;
         waiters.remove(charge);
         waiter.then.run();
       }

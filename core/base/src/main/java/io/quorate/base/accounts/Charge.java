@@ -8,10 +8,10 @@ import static io.quorate.base.InvariantException.require;
 /// When the last one releases it, all its bytes are free, and further changes have no effect. So a
 /// service cannot leak bytes beyond the end of its call.
 public final class Charge {
-  /// For the work of the node itself. It counts nothing, and always has room.
+  /// The charge for work that the node does for itself. It counts no memory, and always has room.
   public static final Charge NONE = released();
 
-  /// The deadline of a call that has none.
+  /// The value of the deadline for a call without a deadline.
   public static final long NEVER = Long.MAX_VALUE;
 
   private final AccountTree tree;
@@ -20,10 +20,10 @@ public final class Charge {
   private int holders = 1;
   private long bytes;
 
-  /// The part of the bytes that waits for the client to read it.
+  /// The part of the charged bytes that belongs to responses which the client has not read yet.
   private long unreadBytes;
 
-  /// The part of the bytes that is reserved for a response.
+  /// The part of the charged bytes that is reserved for a response.
   private long reservedBytes;
 
   private long deadline = NEVER;
@@ -41,7 +41,7 @@ public final class Charge {
     return charge;
   }
 
-  /// Adds a holder, who must call [#release].
+  /// Adds a holder to this charge. Each holder must later call [#release].
   public Charge retain() {
     if (isOpen()) {
       holders++;
@@ -84,7 +84,7 @@ public final class Charge {
     }
   }
 
-  /// Whether the call may take this much more. This check reserves no memory.
+  /// Whether the call may take `more` additional bytes of memory. This check reserves nothing.
   public boolean hasRoom(long more) {
     return !isOpen() || tree.hasRoom(this, more);
   }
@@ -103,7 +103,8 @@ public final class Charge {
     }
   }
 
-  /// Like [#hasRoom]. If there is none, it calls [#awaitRoom].
+  /// Returns whether the call has room for `more` bytes, like [#hasRoom]. If it has no room, the
+  /// action is passed to [#awaitRoom].
   public boolean hasRoomOrAwaits(long more, Runnable then) {
     boolean hasRoom = hasRoom(more);
     if (!hasRoom) {
@@ -126,7 +127,8 @@ public final class Charge {
     }
   }
 
-  /// The bytes that the call's connection has sent so far. They grow while its client reads.
+  /// Returns the number of bytes sent so far on the call's connection. The number grows as long as
+  /// the client reads.
   public long sentBytesOfConnection() {
     return client.sentBytes();
   }
@@ -141,7 +143,7 @@ public final class Charge {
     }
   }
 
-  /// Counts memory whether there is room or not, or releases it if the number is negative.
+  /// Adds memory to the charge, whether there is room or not. A negative number releases memory.
   public void add(long more) {
     if (isOpen() && more != 0) {
       bytes += more;
@@ -164,31 +166,35 @@ public final class Charge {
     }
   }
 
-  /// The client has gone, and its responses are discarded.
+  /// Releases the memory of all unread responses. They are discarded because the client has gone.
   public void dropUnread() {
     addUnread(-unreadBytes);
   }
 
-  /// Sets whether the call waits for its turn. Its connection counts such calls.
+  /// Sets whether the call is queued and waits to be run. The call's connection counts its waiting
+  /// calls.
   public void setWaiting(boolean isWaiting) {
     if (isOpen()) {
       client.addWaiting(isWaiting ? 1 : -1);
     }
   }
 
-  /// The charge of the call's connection. It is [#NONE] if there is none, or if it has closed.
+  /// Returns the charge of the call's connection, or [#NONE] if the call has no connection or the
+  /// connection has closed.
   public Charge ofConnection() {
     return client.own();
   }
 
-  /// @param nanos the time after which the client gives the call up
+  /// Sets the deadline of the call.
+  ///
+  /// @param nanos the time from now after which the client abandons the call
   public void setTimeout(long nanos) {
     if (isOpen() && nanos < NEVER / 2) {
       deadline = tree.ports().now() + nanos;
     }
   }
 
-  /// The time until the client gives the call up; [#NEVER] if it has no deadline.
+  /// Returns the time until the client abandons the call, or [#NEVER] if the call has no deadline.
   public long nanosLeft() {
     return deadline == NEVER ? NEVER : Math.max(0, deadline - tree.ports().now());
   }
@@ -198,7 +204,7 @@ public final class Charge {
     return deadline == NEVER ? NEVER : nanosLeft() / 2;
   }
 
-  /// When a wait that begins now has used up the call's [#patience].
+  /// Returns the time at which a wait that begins now will have used up the call's [#patience].
   long halfway() {
     return deadline == NEVER ? NEVER : tree.ports().now() + patience();
   }

@@ -18,7 +18,8 @@ public final class Client {
   private final String address;
   private final Runnable close;
 
-  /// The memory of the connection itself. Null for a single call, and after the close.
+  /// The charge for the memory of the connection itself. It is null if this client is a single call
+  /// without a connection, and after the connection has closed.
   private @Nullable Charge own;
 
   private final boolean isConnection;
@@ -32,17 +33,17 @@ public final class Client {
   private long usedAt;
   private boolean isEvicted;
 
-  /// The calls that wait for their turn.
+  /// The number of this client's calls that are queued and wait to be run.
   private int waitingCalls;
 
   private Reading reading = _ -> {};
 
   private boolean isPaused;
 
-  /// When the present pause began.
+  /// The time at which the node paused reading the connection, if it is paused now.
   private long pausedAt;
 
-  /// The length of all earlier pauses.
+  /// The total duration of all earlier pauses in reading the connection.
   private long pausedNanos;
 
   private long sentBytes;
@@ -66,7 +67,7 @@ public final class Client {
     return address;
   }
 
-  /// Opens the charge of a call, in the account of the last call.
+  /// Opens the charge of a new call, initially in the account of this client's previous call.
   public Charge open(long bytes) {
     usedAt = tree.nextUse();
     var charge = new Charge(tree, this, accountOf(group, user));
@@ -81,7 +82,7 @@ public final class Client {
     }
   }
 
-  /// The connection has closed. Its calls end by themselves.
+  /// Releases the charge of a connection that has closed. The connection's calls end separately.
   public void onClosed() {
     if (own != null) {
       own.account().add(0, -1);
@@ -94,7 +95,8 @@ public final class Client {
     reading = how;
   }
 
-  /// Counts a call that begins or ends its wait for a turn.
+  /// Counts a call that begins or stops waiting to be run, and pauses or resumes reading the
+  /// connection if necessary.
   void addWaiting(int calls) {
     waitingCalls += calls;
 
@@ -131,7 +133,8 @@ public final class Client {
     return responseBytes;
   }
 
-  /// The charge of the connection itself; [Charge#NONE] for a single call, and after the close.
+  /// Returns the charge of the connection itself. It is [Charge#NONE] if this client is a single
+  /// call, and after the connection has closed.
   Charge own() {
     return own == null ? Charge.NONE : own;
   }
@@ -157,8 +160,8 @@ public final class Client {
     return isConnection;
   }
 
-  /// Orders the clients by their last call. The value comes from a counter that rises with each
-  /// call of any client.
+  /// Returns a number that orders the clients by their most recent call. It comes from a counter
+  /// that rises with each call of any client.
   long usedAt() {
     return usedAt;
   }

@@ -27,17 +27,20 @@ final class Evictions {
   /// The time in which the calls of a closed connection usually end.
   private static final long RELEASE_NANOS = 2_000_000;
 
-  /// The log repeats no line within this time, and has at most [#MAX_LINES] different ones.
+  /// The log of evictions repeats no line within this time, and gets at most [#MAX_LINES] different
+  /// lines in it.
   private static final long LOG_NANOS = 60 * SECOND;
 
   private static final int MAX_LINES = 20;
 
-  /// A moment, with the client's [Client#listeningNanos] and [Client#sentBytes] at that moment.
+  /// A point in time, with the values of [Client#listeningNanos] and [Client#sentBytes] at that
+  /// time.
   private record Since(long nanos, long listeningNanos, long sentBytes) {}
 
   private final AccountTree tree;
 
-  /// For each call with unread responses, when its client has last read some. The oldest is first.
+  /// For each call with unread responses, the time at which its client last read part of them. The
+  /// oldest time comes first.
   private final Map<Charge, Since> unreadSince = new LinkedHashMap<>();
 
   private final Set<String> logged = new TreeSet<>();
@@ -69,7 +72,8 @@ final class Evictions {
         charge, new Since(tree.ports().now(), client.listeningNanos(), client.sentBytes()));
   }
 
-  /// A call has lacked memory. Plans a search for clients that do not read their responses.
+  /// Called when a call could not get memory. Schedules a search for clients that do not read their
+  /// responses.
   void onShortage() {
     if (!isSweepPlanned) {
       isSweepPlanned = true;
@@ -77,7 +81,8 @@ final class Evictions {
     }
   }
 
-  /// A call was refused because its account is too large.
+  /// Called when a call was refused because its account is too large. Logs who holds the most
+  /// memory, unless that was logged recently.
   void onRefusal() {
     if (tree.ports().now() >= nextRefusalLineAt) {
       nextRefusalLineAt = tree.ports().now() + LOG_NANOS;
@@ -104,7 +109,7 @@ final class Evictions {
       }
     }
     if (tree.hasWaiters()) {
-      tree.planWake(); // a part also grows when other accounts disappear
+      tree.planWake(); // an account's share also grows when other accounts disappear
       onShortage();
     }
   }
@@ -133,11 +138,12 @@ final class Evictions {
     var victim = largest(account -> (long) account.connections());
     evict(
         victim, "its account has the largest share of the %s that the node allows".formatted(most));
-    requireNonNull(victim.client()).onClosed(); // so that the next choice is another one
+    // The connection counts as closed at once, so that the next eviction chooses another one.
+    requireNonNull(victim.client()).onClosed();
   }
 
-  /// Follows the largest accounts down the tree. Of equal connections, it takes the one that has
-  /// been idle longest.
+  /// Finds the connection to evict, by descending from the root into the largest child account on
+  /// each level. Among connections of equal size, it takes the one that has been idle longest.
   private Account largest(Function<Account, Long> size) {
     var order =
         Comparator.comparing(size)

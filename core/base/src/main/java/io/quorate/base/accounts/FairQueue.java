@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <T> a piece of work
 public final class FairQueue<T> {
-  /// A piece of work whose turn has come.
+  /// A piece of work that has been taken from the queue to be run.
   ///
   /// @param isLate whether the work has waited for half of the time that its call had left. It
   ///   should then be refused, because its caller would probably cancel it before the answer
@@ -21,7 +21,7 @@ public final class FairQueue<T> {
 
   private record Entry<T>(T work, long price, Charge charge, long lateAt) {}
 
-  /// An account that has waiting work.
+  /// The queue's state for one account that has waiting work.
   private static final class Lane<T> {
     final @Nullable Account account;
     final PriorityQueue<Lane<T>> turns =
@@ -35,10 +35,10 @@ public final class FairQueue<T> {
     /// prices of its work since.
     long used;
 
-    /// Decides between lanes that have used the same.
+    /// The tie-breaker between lanes that have the same virtual time.
     long order;
 
-    /// The value of `used` that the most recently served child had when it was served.
+    /// The virtual time (`used`) that the most recently served child lane had when it was served.
     long floor;
 
     Lane(@Nullable Account account) {
@@ -49,8 +49,8 @@ public final class FairQueue<T> {
   private final Lane<T> root = new Lane<>(null);
   private final Map<Account, Lane<T>> lanes = new LinkedHashMap<>();
 
-  /// The entry of a queue that has only one, which is the usual case. A single entry needs no
-  /// lanes.
+  /// The only entry while the queue has just one, which is the usual case. A single entry needs no
+  /// per-account lanes.
   private @Nullable Entry<T> only;
 
   private long orders;
@@ -64,7 +64,9 @@ public final class FairQueue<T> {
     return size == 0;
   }
 
-  /// @param price see [Prices]; at least 1
+  /// Queues a piece of work for the account of `charge`.
+  ///
+  /// @param price the estimated cost of the work, at least 1; see [Prices]
   public void add(Charge charge, long price, T work) {
     var entry = new Entry<>(work, price, charge, charge.halfway());
 
@@ -116,7 +118,7 @@ public final class FairQueue<T> {
     }
   }
 
-  /// Removes the work whose turn it is. The queue must not be empty.
+  /// Removes and returns the work that should run next. The queue must not be empty.
   public Turn<T> take() {
     var entry = only != null ? only : takeFrom(root);
     only = null;

@@ -4,7 +4,7 @@ import java.util.function.BooleanSupplier;
 
 /// The caller that waits for a piece of work.
 public interface Requester {
-  /// Whether the caller no longer waits. Any thread may ask.
+  /// Whether the caller has stopped waiting for the work. Any thread may call this method.
   boolean isCancelled();
 
   /// The charge of the call, with the account that pays for the work and the call's deadline.

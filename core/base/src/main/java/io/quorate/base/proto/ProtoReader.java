@@ -34,9 +34,10 @@ public final class ProtoReader {
     this(message, Collections.emptyIterator());
   }
 
-  /// Reads a message that came in several parts, as if they were one: protobuf merges such fields.
+  /// Creates a reader for a message that arrived in several parts. They are read as one, because
+  /// protobuf merges repeated occurrences of a message field.
   ///
-  /// @param parts at least one
+  /// @param parts the encoded parts, at least one
   public ProtoReader(List<Bytes> parts) {
     this(parts.getFirst(), parts.listIterator(1));
   }

@@ -37,8 +37,9 @@ final class Acceptor {
     out.journal(new PaxosRecord.Promised(ballot));
   }
 
-  /// Phase 1. A prepare for a higher ballot gets no answer while this member still hears another
-  /// leader, unless that leader has asked for the bid.
+  /// Handles a prepare request (phase 1). A prepare for a higher ballot gets no answer while this
+  /// member still hears another leader, unless that leader is transferring leadership to the
+  /// proposer.
   void onPrepare(long now, ReplicaId from, PaxosMessage.Prepare prepare, Effects out) {
     if (prepare.ballot().isBelow(promised)) {
       var why =
@@ -62,8 +63,8 @@ final class Acceptor {
     }
   }
 
-  /// Sends all parts of the promise at once. A distant proposer would otherwise wait a round trip
-  /// for each part.
+  /// Answers a prepare request by sending all parts of the promise at once. A distant proposer
+  /// would otherwise wait a round trip for each part.
   private void answerAll(ReplicaId to, long from, Effects out) {
     long next = from;
     while (next != PaxosMessage.Promise.END) {
@@ -93,7 +94,7 @@ final class Acceptor {
     return next;
   }
 
-  /// Phase 2, for the promised ballot.
+  /// Handles an accept request (phase 2) for the ballot that this acceptor has promised.
   void onAccept(ReplicaId leader, PaxosMessage.Accept accept, Effects out) {
     require(
         accept.ballot().equals(promised),

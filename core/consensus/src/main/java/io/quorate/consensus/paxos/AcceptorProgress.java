@@ -7,7 +7,9 @@ import java.util.List;
 
 /// A leader's view of another member, and the flow control towards it.
 final class AcceptorProgress {
-  /// @param number 1, 2, 3 … in the order of sending
+  /// An accept request that is in flight to the member.
+  ///
+  /// @param number the request's sequence number: 1, 2, 3 … in the order of sending
   private record Sent(long number, Slots slots, long bytes, long at) {}
 
   final ReplicaId id;
@@ -26,7 +28,7 @@ final class AcceptorProgress {
   /// When the member last accepted something new, or had nothing to accept.
   private long acceptedAt;
 
-  /// No proposal from this slot on was sent yet.
+  /// The lowest slot from which on no proposal has been sent to the member yet.
   private long unsent;
 
   /// The next slot to send.
@@ -35,10 +37,11 @@ final class AcceptorProgress {
   /// The member's decided index.
   long decided;
 
-  /// The latest ballot check that the member answered.
+  /// The number of the leader's latest ballot check that the member has answered. A ballot check
+  /// asks whether the member has promised a higher ballot.
   long round;
 
-  /// The chosen index that the member was last told.
+  /// The index up to which the leader last told the member that all slots are chosen.
   long announcedChosen;
 
   long lastSent = Long.MIN_VALUE;
@@ -73,7 +76,8 @@ final class AcceptorProgress {
     unsent = Math.max(unsent, slots.last() + 1);
   }
 
-  /// The member has accepted these slots, and has decided all slots up to `decidedThere`.
+  /// Records that the member has accepted these slots, and has decided all slots up to
+  /// `decidedThere`.
   void onAccepted(long now, List<Slots> runs, long decidedThere) {
     decided = Math.max(decided, decidedThere);
     for (var run : runs) {
@@ -115,7 +119,8 @@ final class AcceptorProgress {
     return now - since >= patience && now - oldest.at >= patience + links.underWayNanos(id);
   }
 
-  /// Sends the missing slots again, from a slot on.
+  /// Forgets the messages in flight, so that the slots which the member lacks are sent again,
+  /// starting at `from`.
   void restart(long now, long from) {
     inFlight.clear();
     inFlightBytes = 0;

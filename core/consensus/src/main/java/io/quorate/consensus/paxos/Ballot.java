@@ -17,14 +17,14 @@ public record Ballot(long round, int place) implements Comparable<Ballot> {
   private static final int PLACE_BITS = 10;
   private static final int PLACES = 1 << PLACE_BITS;
 
-  /// Lower than any proposer's ballot.
+  /// A ballot that is lower than any proposer's ballot.
   public static final Ballot NONE = of(0);
 
-  /// Higher than any proposer's ballot. A value that is known to be chosen is stored with this
-  /// ballot, because no other value can be accepted in its slot.
+  /// A ballot that is higher than any proposer's ballot. A value that is known to be chosen is
+  /// stored with this ballot, because no other value can be accepted in its slot.
   public static final Ballot CHOSEN = of(Long.MAX_VALUE);
 
-  /// Encodes any ballot.
+  /// The codec of a ballot. It accepts any ballot, without a range check.
   static final Codec<Ballot> CODEC =
       Codec.of((ballot, out) -> out.varint(ballot.number()), in -> of(in.count()));
 
@@ -33,13 +33,14 @@ public record Ballot(long round, int place) implements Comparable<Ballot> {
     return new Ballot(number >>> PLACE_BITS, (int) (number & (PLACES - 1)));
   }
 
-  /// Returns the lowest ballot of a place with at least this number, for the beginning of an era.
+  /// Returns the lowest ballot of the proposer at `place` whose number is at least `number`. An era
+  /// begins with such a ballot.
   public static Ballot atLeast(long number, int place) {
     var same = new Ballot(number >>> PLACE_BITS, place);
     return same.number() >= number ? same : new Ballot(same.round + 1, place);
   }
 
-  /// Reads a ballot that an acceptor may have promised.
+  /// Reads a ballot, and rejects it if it is too high for an acceptor to have promised it.
   static Ballot readPromised(WireReader in) throws MalformedException {
     var ballot = CODEC.read(in);
     if (ballot.round >= CHOSEN.round - 1) {
@@ -48,7 +49,7 @@ public record Ballot(long round, int place) implements Comparable<Ballot> {
     return ballot;
   }
 
-  /// Reads a ballot that a proposer may have used.
+  /// Reads a ballot, and rejects it if no proposer could have used it.
   static Ballot readBid(WireReader in) throws MalformedException {
     var ballot = readPromised(in);
     if (ballot.place == 0) {
@@ -57,13 +58,14 @@ public record Ballot(long round, int place) implements Comparable<Ballot> {
     return ballot;
   }
 
-  /// Returns the next higher ballot of a place.
+  /// Returns the ballot of the next round for the proposer at the given place among the voters.
   Ballot next(int ofPlace) {
     require(round < CHOSEN.round - 1, "no ballot is left after %s", this);
     return new Ballot(round + 1, ofPlace);
   }
 
-  /// The ballot as a number with the same order: the term of the ballot's leadership.
+  /// Returns the ballot as a single number that preserves the order of ballots. This number serves
+  /// as the term of the ballot's leader.
   public long number() {
     return (round << PLACE_BITS) | place;
   }

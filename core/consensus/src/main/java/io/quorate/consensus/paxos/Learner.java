@@ -19,18 +19,20 @@ final class Learner {
 
   private final MultiPaxos paxos;
 
-  /// The ballot of the latest commit.
+  /// The ballot of the latest commit message, in which a leader has announced chosen slots.
   private Ballot ballot = Ballot.NONE;
 
   private long upTo;
 
-  /// The slot up to which the log was compared with the commit.
+  /// The slot up to which the accepted values in the log have been checked against the leader's
+  /// latest commit message.
   private long compared;
 
   /// The highest slot that any member reported as decided.
   private long known;
 
-  /// The last slot and the time of the request that awaits its answer.
+  /// The last slot that the pending request for chosen values asks for, and the time at which that
+  /// request was sent.
   private long askedUpTo;
 
   private long askedAt = NEVER;
@@ -39,7 +41,7 @@ final class Learner {
     this.paxos = paxos;
   }
 
-  /// The leader announces up to which slot all values are chosen.
+  /// Handles the leader's announcement that all slots up to `chosenUpTo` are chosen.
   void onCommit(long now, ReplicaId from, Ballot newest, long chosenUpTo, Effects out) {
     if (!newest.equals(ballot)) {
       ballot = newest;
@@ -53,25 +55,29 @@ final class Learner {
     onChosenElsewhere(now, from, chosenUpTo, out);
   }
 
-  /// This member has counted the acceptances itself, as a second learner.
+  /// Marks slots as chosen after this member has counted their acceptances itself, as a second
+  /// learner besides the leader.
   void onCounted(Input.Counted counted, Effects out) {
     var log = paxos.log;
     log.chooseAll(log.decided() + 1, counted.upTo(), Ballot.of(counted.term()));
     paxos.advance(out);
   }
 
-  /// New values were accepted from this slot on.
+  /// Notes that new values were accepted from `slot` on, so that the next commit message is checked
+  /// against these slots again.
   void onAccepted(long slot) {
     compared = Math.min(compared, slot - 1);
   }
 
-  /// Another member has decided all slots up to this one. Asks it for missing values.
+  /// Notes that another member has decided all slots up to `chosenUpTo`, and asks that member for
+  /// the values that are missing here.
   void onChosenElsewhere(long now, ReplicaId from, long chosenUpTo, Effects out) {
     known = Math.max(known, chosenUpTo);
     ask(now, from, out);
   }
 
-  /// Asks for the first missing values, unless they may be under way.
+  /// Asks a member for the first chosen values that are missing here, unless the answer to an
+  /// earlier request for them may still be in flight.
   private void ask(long now, ReplicaId from, Effects out) {
     var log = paxos.log;
     long first = log.decided() + 1;
@@ -142,7 +148,7 @@ final class Learner {
     }
   }
 
-  /// The replica has caught up to this slot. Drops all slots up to it.
+  /// Drops all slots up to `point`, because the replica has caught up to that slot.
   void onCaughtUp(long point, Effects out) {
     if (point > paxos.log.decided()) {
       askedAt = NEVER;

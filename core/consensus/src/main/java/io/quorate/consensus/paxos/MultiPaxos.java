@@ -98,7 +98,7 @@ public final class MultiPaxos implements Consensus {
   final ElectionReporter reporter;
   private final QuorumReads quorumReads;
 
-  /// Whether another member should lead, see [Input.Impaired].
+  /// Whether this member is impaired, so that another member should lead; see [Input.Impaired].
   private boolean impaired;
 
   private PaxosRole role = new PaxosRole.Follower(null);
@@ -326,7 +326,7 @@ public final class MultiPaxos implements Consensus {
     }
   }
 
-  /// Another member has promised a higher ballot than this member's.
+  /// Handles the reply that another member has promised a higher ballot than this member's.
   private void onOutdated(long now, ReplicaId from, Ballot higher, Effects out) {
     election.onBallot(higher);
     if (promised().isBelow(higher)) {
@@ -338,9 +338,9 @@ public final class MultiPaxos implements Consensus {
     }
   }
 
-  /// Steps down and bids again at once. If there is another leader, the other members will refuse
-  /// the bid. If a failed bid has only left a higher promise behind, they will accept a bid above
-  /// that promise.
+  /// Steps down, and at once tries to become the leader again with a new ballot. If there is
+  /// another leader, the other members will refuse the attempt. If a failed attempt has only left a
+  /// higher promise behind, they will accept a ballot above that promise.
   private void stepDownAndBid(long now, Cause why, Effects out) {
     stepDown(now, why, out);
     election.expireTimer(now);
@@ -366,7 +366,8 @@ public final class MultiPaxos implements Consensus {
     return impaired;
   }
 
-  /// The place of a member among the voters, from 1; 0 for a learner, which cannot bid.
+  /// Returns the position of a member in the list of voters, counted from 1. It is 0 for a learner,
+  /// which cannot become the leader.
   int place(ReplicaId member) {
     return era.voters().indexOf(member) + 1;
   }
@@ -379,7 +380,7 @@ public final class MultiPaxos implements Consensus {
     };
   }
 
-  /// Follows a leader.
+  /// Makes this member a follower of `leader`, and ends its own leadership if it was leading.
   private void follow(ReplicaId leader, Effects out) {
     endLeadership(out);
     role = new PaxosRole.Follower(leader);

@@ -8,7 +8,8 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.shared.ElectionTimer;
 import org.jspecify.annotations.Nullable;
 
-/// Elects the distinguished proposer ("Paxos Made Simple" 2.4).
+/// Elects the distinguished proposer ("Paxos Made Simple" 2.4). A member *bids* for leadership by
+/// starting phase 1 with a new ballot.
 ///
 /// Proposers that keep outbidding each other make no progress, and a member with a bad connection
 /// must not depose a leader that all other members hear. So a member bids only if its random
@@ -74,12 +75,13 @@ final class PaxosElection {
     timer.onLeaderMessage(now, leader);
   }
 
-  /// Notes a ballot from a message.
+  /// Records a ballot that was seen in a message, if it is the highest so far.
   void onBallot(Ballot ballot) {
     seen = seen.isBelow(ballot) ? ballot : seen;
   }
 
-  /// Starts an attempt in this step, unless a message from a leader arrives in it.
+  /// Expires the election timer, so that this member tries to become the leader in this step,
+  /// unless a leader's message arrives in the same step.
   void expireTimer(long now) {
     timer.expire(now);
   }
@@ -94,13 +96,15 @@ final class PaxosElection {
     return paxos.role() instanceof PaxosLeader || timer.hearsLeader(now, paxos.leader());
   }
 
-  /// Whether this member refuses a bid because it has a leader. The leader itself may bid again: it
-  /// does so after another member has promised a higher ballot.
+  /// Whether this member refuses a proposer's attempt to lead because it still has a live leader.
+  /// The leader itself is not refused: it runs phase 1 again after another member has promised a
+  /// higher ballot.
   boolean refuses(ReplicaId proposer, long now) {
     return leaderIsAlive(now) && !proposer.equals(paxos.leader());
   }
 
-  // Asking before a bid, which changes no durable state
+  // The methods below implement the pre-vote: before it starts phase 1, a member asks whether the
+  // other voters have lost the leader too. Asking changes no durable state.
 
   private void ask(long now, Effects out) {
     attempts++;
@@ -158,10 +162,10 @@ final class PaxosElection {
     }
   }
 
-  // The bid
+  // The methods below start phase 1, the actual attempt to become the leader.
 
-  /// Bids with a ballot above all known ones. The bid is durable before any other member learns of
-  /// it, so the proposer cannot use the same ballot again after a restart (P1).
+  /// Starts phase 1 with a ballot above all known ones. The ballot is durable before any other
+  /// member learns of it, so the proposer cannot use the same ballot again after a restart (P1).
   private void bid(long now, @Nullable ReplicaId suspected, boolean transfer, Effects out) {
     onBallot(paxos.promised());
     paxos.stepDown(now, causeOfBid(paxos.self.id(), transfer), out);
@@ -178,7 +182,8 @@ final class PaxosElection {
     return (transfer ? Reason.TRANSFER : Reason.CANDIDATE).cause(proposer);
   }
 
-  /// Reports that this member stays with its leader.
+  /// Reports for the operator's log that this member has refused a proposer, because its present
+  /// leader is still active.
   void reportRefusal(ReplicaId proposer, Ballot ballot, Effects out) {
     var leader = paxos.leader();
     if (leader != null) {
@@ -186,8 +191,8 @@ final class PaxosElection {
     }
   }
 
-  /// The leader transfers leadership to this member. The member bids without first asking whether
-  /// the other members hear a leader, because they still do and would refuse.
+  /// Handles the leader's request to take over leadership. This member starts phase 1 without first
+  /// asking whether the other members hear a leader, because they still do and would refuse.
   void onTakeOver(long now, Effects out) {
     if (mayBid() && !paxos.isImpaired()) {
       bid(now, null, true, out);

@@ -26,7 +26,8 @@ final class PaxosJournal {
           require(
               !promised.isBelow(ballot), "accepted ballot %s, but promised %s", ballot, promised);
           for (var entry : entries) {
-            // A checkpoint may already contain the state of a record after it.
+            // The slot may be chosen already, because a checkpoint may contain the effect of a
+            // record that follows it in the journal.
             if (!log.isChosen(entry.index())) {
               log.accept(ballot, entry);
             }
@@ -38,7 +39,8 @@ final class PaxosJournal {
     return promised;
   }
 
-  /// Returns the promise and the undecided slots, grouped by ballot.
+  /// Returns the journal records of a checkpoint: the promise, and the undecided slots grouped by
+  /// ballot.
   static List<JournalRecord> of(Ballot promised, SlotLog log) {
     var byBallot = new TreeMap<Ballot, List<Entry>>();
     for (var proposal : log.from(log.decided() + 1).values()) {

@@ -35,7 +35,7 @@ final class PaxosLeader implements PaxosRole {
   private final ReadIndexRounds reads = new ReadIndexRounds();
   private final DecisionNotices notices = new DecisionNotices();
 
-  /// Proposals of this step, neither accepted here nor sent yet.
+  /// The proposals made in this step, which the leader has neither accepted itself nor sent yet.
   private List<Entry> fresh = new ArrayList<>();
 
   private long freshBytes;
@@ -47,10 +47,11 @@ final class PaxosLeader implements PaxosRole {
   /// is decided, and with it everything that earlier ballots have chosen (P12).
   private long firstOwn;
 
-  /// Whether a stop-sign is proposed. Nothing may follow it.
+  /// Whether the leader has proposed a stop-sign. No further proposal may follow a stop-sign.
   private boolean ending;
 
-  /// The latest ballot check. All messages carry its number, and answers return it.
+  /// The number of the latest ballot check, with which the leader asks whether a member has
+  /// promised a higher ballot. All messages carry this number, and answers echo it.
   private long round;
 
   /// A slot that another member had decided before this leader did, and the time at which the
@@ -124,8 +125,8 @@ final class PaxosLeader implements PaxosRole {
     }
   }
 
-  /// Fills slots with no-ops, because a read on another member waits for them. Phase 1 found no
-  /// values there.
+  /// Proposes no-ops for the unused slots up to `upTo`, because a read on another member waits for
+  /// these slots. Phase 1 found no values for them.
   void onFill(long upTo) {
     var noOp = new Payload.NoOp();
     while (next <= upTo
@@ -145,7 +146,7 @@ final class PaxosLeader implements PaxosRole {
     }
   }
 
-  /// See [Standing#readIndex].
+  /// Returns the read index that this leader reports; see [Standing#readIndex].
   long readIndex() {
     long decided = paxos.log.decided();
     return decided >= firstOwn && !ending ? reads.index(decided) : Standing.NO_INDEX;
@@ -170,7 +171,7 @@ final class PaxosLeader implements PaxosRole {
     return false;
   }
 
-  // Answers
+  // The methods below handle the answers of the acceptors.
 
   void onAccepted(ReplicaId from, PaxosMessage.Accepted answer, Effects out) {
     var runs = proposed(answer.slots());
@@ -239,10 +240,10 @@ final class PaxosLeader implements PaxosRole {
     onDecidedThere(from, answer.decided(), out);
   }
 
-  /// Asks for the values of slots that another member has decided before this leader. Marked slots
-  /// are an exception: the member at which a write arrived routinely decides them first, because it
-  /// counts the acceptances itself. For such slots, the leader instead waits for the acceptances
-  /// that are in flight.
+  /// Asks for the values of slots that another member has decided before this leader. Slots marked
+  /// with `Consensus.mark` are an exception: the member at which a write arrived routinely decides
+  /// them first, because it counts the acceptances itself. For such slots, the leader instead waits
+  /// for the acceptances that are in flight.
   private void onDecidedThere(ReplicaId member, long decided, Effects out) {
     if (aheadUpTo <= paxos.log.decided()) {
       aheadUpTo = decided;
@@ -270,7 +271,7 @@ final class PaxosLeader implements PaxosRole {
     return id -> id.equals(paxos.self.id()) || replicator.get(id).round >= which;
   }
 
-  // Time
+  // The methods below handle the leader's timers and the end of a step.
 
   void tick(Effects out) {
     long election = paxos.self.timing().electionNanos();
@@ -325,10 +326,11 @@ final class PaxosLeader implements PaxosRole {
     return Math.min(deadline, transfer.nextDeadline());
   }
 
-  // Leadership transfer and end
+  // The methods below transfer and end the leadership.
 
-  /// Tells another voter to bid, and rejects proposals until it does or an election timeout has
-  /// passed. That voter gets whatever it lacks through its own phase 1.
+  /// Transfers leadership: tells another voter to start phase 1, and rejects proposals until it
+  /// does or an election timeout has passed. That voter gets whatever it lacks through its own
+  /// phase 1.
   void transfer(ReplicaId to, Effects out) {
     if (paxos.era.voters().contains(to) && !to.equals(paxos.self.id())) {
       transfer.begin(to, now);

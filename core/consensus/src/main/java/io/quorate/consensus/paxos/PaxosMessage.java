@@ -18,26 +18,28 @@ public sealed interface PaxosMessage extends Message {
     Ballot ballot();
   }
 
-  // Before a bid
+  // The messages of the pre-vote, which a member holds before it starts phase 1.
 
-  /// Asks whether the receiver hears no leader either.
+  /// The pre-vote request: asks whether the receiver, like the sender, hears no leader.
   ///
   /// @param promised the highest ballot that the sender has promised
-  /// @param attempt returned by the answer
+  /// @param attempt the number of the sender's attempt, which the answer echoes
   record AskSilent(Ballot promised, long attempt) implements PaxosMessage, Notice {}
 
   record SilentAnswer(Ballot promised, long attempt, boolean silent)
       implements PaxosMessage, Notice {}
 
-  // Phase 1 ("Paxos Made Simple" 2.2, 3)
+  // The messages of phase 1 ("Paxos Made Simple" 2.2, 3).
 
-  /// 1a for all slots from `from` on.
+  /// The prepare request (phase 1a) for all slots from `from` on.
   ///
-  /// @param transfer whether the leader asked for this bid, so that its followers may promise
+  /// @param transfer whether the leader is transferring leadership to the sender, so that the
+  ///   leader's followers may promise
   record Prepare(Ballot ballot, long from, boolean transfer) implements PaxosMessage, Notice {}
 
-  /// 1b: promises to accept nothing below the ballot, and reports the slots from `from` up to, but
-  /// without, `next`. The proposer asks for the rest from there, unless it is [#END].
+  /// The promise (phase 1b): the sender will accept nothing below the ballot. It reports the slots
+  /// from `from` up to `next`, exclusive. Unless `next` is [#END], the proposer asks for the rest
+  /// from there.
   ///
   /// @param compactedUpTo all slots up to this one are decided, and are not in memory any more.
   ///   Nothing may be proposed for them (P8)
@@ -50,24 +52,26 @@ public sealed interface PaxosMessage extends Message {
   /// Rejects a ballot, because a higher one is promised.
   record Outdated(Ballot promised) implements PaxosMessage, Notice {}
 
-  // Phase 2
+  // The messages of phase 2.
 
-  /// 2a for any slots.
+  /// The accept request (phase 2a) for any set of slots.
   ///
-  /// @param round the leader's latest ballot check, returned by the answer
-  /// @param entries in ascending order, with gaps
+  /// @param round the number of the leader's latest ballot check (see [Check]), which the answer
+  ///   echoes
+  /// @param entries the proposed values, in ascending order of slots and possibly with gaps
   /// @param chosenUpTo see [Commit]
   record Accept(Ballot ballot, long round, List<Entry> entries, long chosenUpTo)
       implements OfLeader, Notice {}
 
-  /// 2b: the sender has accepted these slots durably under this ballot.
+  /// The answer to an accept request (phase 2b): the sender has accepted these slots durably under
+  /// this ballot.
   ///
   /// @param decided the sender's decided index
   record Accepted(Ballot ballot, long round, List<Slots> slots, long decided)
       implements PaxosMessage {}
 
-  /// All slots up to this one are chosen. The chosen value is the one accepted under this ballot
-  /// (P6).
+  /// The leader's announcement that all slots up to `upTo` are chosen. In each slot, the chosen
+  /// value is the one accepted under this ballot (P6).
   record Commit(Ballot ballot, long upTo) implements OfLeader, Notice {}
 
   /// The ballot check, and the heartbeat of an idle leader: asks whether the receiver has promised
@@ -76,15 +80,15 @@ public sealed interface PaxosMessage extends Message {
   /// @param chosenUpTo see [Commit]
   record Check(Ballot ballot, long round, long chosenUpTo) implements OfLeader, Notice {}
 
-  /// The sender had promised no higher ballot when the check arrived.
+  /// The answer to a [Check]: the sender had promised no higher ballot when the check arrived.
   ///
   /// @param decided the sender's decided index
   record Checked(Ballot ballot, long round, long decided) implements PaxosMessage, Notice {}
 
-  /// Asks the receiver to bid: leadership transfer.
+  /// Transfers leadership, by asking the receiver to start phase 1.
   record TakeOver(Ballot ballot) implements OfLeader, Notice {}
 
-  // Learning
+  // The messages with which a member learns chosen values that it lacks.
 
   /// Asks for the chosen values of these slots.
   record Learn(long from, long to) implements PaxosMessage, Notice {}
@@ -98,7 +102,7 @@ public sealed interface PaxosMessage extends Message {
   /// entries up to `decided` or beyond.
   record Behind(long decided) implements PaxosMessage, Notice {}
 
-  // Reads without a leader
+  // The messages for reads that are answered without the leader.
 
   /// Asks for the highest slot that the receiver has accepted.
   record AskAccepted(ReadId read) implements PaxosMessage, Notice {}

@@ -12,8 +12,8 @@ import java.util.List;
 /// A promise and the values accepted under it are separate records. A crash may leave the promise
 /// without the values, which is safe.
 public sealed interface PaxosRecord extends JournalRecord {
-  /// The member accepts nothing below this ballot any more. A proposer records its own bids in the
-  /// same way.
+  /// A promise: the member will no longer accept anything below this ballot. A proposer records the
+  /// ballots that it uses itself in the same way.
   record Promised(Ballot ballot) implements PaxosRecord {
     @Override
     public boolean holdsSends() {

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Phase 1 of a bid, for all slots at once ("Paxos Made Simple" 3).
+/// Phase 1 of a member's attempt to become the leader, run for all slots at once ("Paxos Made
+/// Simple" 3).
 ///
 /// A promise comes in parts, each with a range of slots. A range counts only if it adjoins the
 /// slots reported so far. So lost, repeated and reordered messages do no harm. An acceptor answers
@@ -26,13 +27,14 @@ final class Phase1 implements PaxosRole {
   private static final class PartialPromise {
     final List<Proposal> proposals = new ArrayList<>();
 
-    /// All slots before this one are reported.
+    /// The first slot that the acceptor has not reported yet.
     long next;
 
-    /// When the acceptor was last asked, or has sent a part.
+    /// The time at which the acceptor was last asked, or last sent a part of its promise.
     long heardAt;
 
-    /// Whether a request was repeated, so that each further part must be asked for.
+    /// Whether the prepare request was repeated. If so, each further part of the promise must be
+    /// requested separately.
     boolean isRepeated;
 
     PartialPromise(long first) {
@@ -46,14 +48,16 @@ final class Phase1 implements PaxosRole {
   /// For each slot, the proposal with the highest ballot among the complete promises (P4).
   private final TreeMap<Long, Proposal> proposals = new TreeMap<>();
 
-  /// Slots up to here are decided, but their values are unknown. The member catches up before it
-  /// leads (P8).
+  /// The slot up to which other members have decided and no longer report the values. This member
+  /// must catch up to that slot before it leads (P8).
   private long compactedUpTo;
 
   private long askAgainAt;
 
+  /// Creates phase 1 for the ballot that this member has just promised.
+  ///
   /// @param suspected the leader whose connection broke; null after a timeout
-  /// @param transfer whether the leader asked for this bid
+  /// @param transfer whether the leader is transferring leadership to this member
   Phase1(MultiPaxos paxos, @Nullable ReplicaId suspected, boolean transfer, long now) {
     this.paxos = paxos;
     this.ballot = paxos.promised();
@@ -98,7 +102,7 @@ final class Phase1 implements PaxosRole {
     return paxos.quorum.elects(complete::contains) && compactedUpTo > paxos.log.decided();
   }
 
-  /// Repeats requests whose answers cannot be under way any more.
+  /// Repeats the prepare requests whose answers can no longer be in flight.
   void tick(long now, Effects out) {
     if (now >= askAgainAt) {
       long heartbeat = paxos.self.timing().heartbeatNanos();
@@ -143,7 +147,7 @@ final class Phase1 implements PaxosRole {
     leadIfPrepared(now, out);
   }
 
-  /// Leads once a quorum has promised and no decided entry is missing.
+  /// Makes this member the leader once a quorum has promised and no decided entry is missing.
   void leadIfPrepared(long now, Effects out) {
     if (paxos.quorum.elects(complete::contains) && !isCatchingUp()) {
       paxos.lead(now, proposals, out);

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 /// The member asks each acceptor for the highest slot that it has accepted, and waits for the
 /// answers of a phase 1 quorum. That quorum overlaps every quorum that has chosen a value. So the
 /// barrier can be answered once the highest reported slot is decided here. The barriers of a step
-/// share one question. Several questions may be under way, and an answer also counts for all
-/// earlier questions.
+/// share one such query, called a *question*. Several questions may be under way, and an answer
+/// also counts for all earlier questions.
 ///
 /// A slot that was accepted but not chosen stays open until it is proposed again. The member asks
 /// the leader to propose it. Without a leader, the next elected leader proposes it. A barrier is
@@ -23,14 +23,16 @@ import java.util.TreeMap;
 final class QuorumReads {
   private static final long NEVER = Long.MAX_VALUE;
 
-  /// Barriers that wait for the answers to a question, or to any later one.
+  /// Read barriers that wait for the acceptors to answer one query for their highest accepted slot,
+  /// or any later query.
   private record Asking(long question, long since, List<ReadId> barriers) {}
 
   private record Waiting(long slot, long since, List<ReadId> barriers) {}
 
   private final MultiPaxos paxos;
 
-  /// The latest question that each acceptor has answered.
+  /// For each acceptor, the number of the latest query for its highest accepted slot that it has
+  /// answered.
   private final Map<ReplicaId, Long> answered = new TreeMap<>();
 
   private final List<ReadId> collecting = new ArrayList<>();
@@ -38,7 +40,7 @@ final class QuorumReads {
   private final List<Waiting> waiting = new ArrayList<>();
   private long questions;
 
-  /// The highest slot in all answers since the last moment at which no question was open.
+  /// The highest accepted slot in all answers since the last moment at which no query was pending.
   private long highest;
 
   private long askAgainAt = NEVER;
@@ -51,7 +53,8 @@ final class QuorumReads {
     collecting.add(id);
   }
 
-  /// Asks one question for all new barriers.
+  /// Sends one query for the highest accepted slot to the acceptors, on behalf of all new read
+  /// barriers.
   void flush(long now, Effects out) {
     if (collecting.isEmpty()) {
       return;
@@ -102,7 +105,8 @@ final class QuorumReads {
     onDecided(out);
   }
 
-  /// More slots are decided. Barriers that reach a stop-sign must be asked again in the next era.
+  /// Answers the read barriers whose slots are decided now. Barriers that reach a stop-sign must be
+  /// requested again in the next era.
   void onDecided(Effects out) {
     long decided = paxos.log.decided() - (paxos.log.ended() ? 1 : 0);
     for (var each : waiting) {
@@ -116,7 +120,8 @@ final class QuorumReads {
     }
   }
 
-  /// Repeats a question that may be lost, and asks the leader to fill open slots.
+  /// Repeats a query to the acceptors that may have been lost, and asks the leader to fill the open
+  /// slots that reads wait for.
   void tick(long now, Effects out) {
     if (now < askAgainAt) {
       return;

@@ -50,7 +50,7 @@ final class Replicator {
     progress.values().forEach(peer -> peer.accepted.addUpTo(decided));
   }
 
-  // Phase 2
+  // The methods below send the accept requests of phase 2, and the heartbeats.
 
   /// Sends each voter the proposals it lacks, within its limit, and a heartbeat to members that got
   /// no message for a heartbeat interval.
@@ -72,7 +72,8 @@ final class Replicator {
     if (peer.isStuck(now, 2 * heartbeat())) {
       peer.restart(now, paxos.log.decided() + 1);
     } else if (peer.next <= paxos.log.base()) {
-      peer.next = paxos.log.decided() + 1; // it fetches the slots that the window has lost
+      // The slots that are no longer in memory are skipped, because the member fetches them itself.
+      peer.next = paxos.log.decided() + 1;
     }
     while (peer.next < end && peer.hasRoom(paxos.self.limits().inFlightBytes())) {
       var entries = slice(peer, end);
@@ -109,7 +110,8 @@ final class Replicator {
     return slice;
   }
 
-  /// Starts a ballot check, which voters answer at once.
+  /// Sends a ballot check, which asks whether a higher ballot was promised, to all other voters.
+  /// They answer it at once.
   void check(long now, long round, Effects out) {
     for (var peer : progress.values()) {
       if (isVoter(peer)) {
@@ -128,7 +130,7 @@ final class Replicator {
     peer.announcedChosen = chosenUpTo(peer);
   }
 
-  // Commits
+  // The methods below tell the members which slots are chosen.
 
   /// The slot up to which the leader reports all values to a member as chosen. Slots whose
   /// proposals are still to be sent are excluded, because the member would ask for them.
@@ -156,7 +158,7 @@ final class Replicator {
     }
   }
 
-  // Time
+  // The methods below report the next heartbeat deadline and the state of the members.
 
   long nextDeadline() {
     long deadline = Long.MAX_VALUE;

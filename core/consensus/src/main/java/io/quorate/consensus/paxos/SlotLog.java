@@ -33,12 +33,12 @@ final class SlotLog {
     this.windowBytes = windowBytes;
   }
 
-  /// Slots up to here are decided and no longer in memory.
+  /// Returns the slot up to which all slots are decided and no longer in memory.
   long base() {
     return base;
   }
 
-  /// The decided index. Never beyond a stop-sign.
+  /// Returns the decided index, which is never beyond a stop-sign.
   long decided() {
     return decided;
   }
@@ -74,7 +74,8 @@ final class SlotLog {
     return isChosen(entry.index()) && proposal != null && proposal.hasValueOf(entry);
   }
 
-  /// Whether the value was accepted under this ballot, and is not known to be chosen.
+  /// Whether the slot holds a value that was accepted under this ballot and is not known to be
+  /// chosen.
   boolean isOpen(long slot, Ballot ballot) {
     var proposal = slots.get(slot);
     return proposal != null && proposal.ballot().equals(ballot);
@@ -178,7 +179,8 @@ final class SlotLog {
     return newly;
   }
 
-  /// The replica holds all decided entries up to here. Drops these slots, and keeps later ones.
+  /// Drops all slots up to `point` and keeps the later ones. It is called when the replica holds
+  /// all decided entries up to that slot.
   void resetTo(long point) {
     require(point >= decided, "slots reset to %d, but decided up to %d", point, decided);
     for (var dropped : slots.headMap(point, true).values()) {

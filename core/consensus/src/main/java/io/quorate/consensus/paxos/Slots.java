@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// @param last inclusive
 public record Slots(long first, long last) {
-  /// Encodes ranges in ascending order that do not adjoin.
+  /// The codec of a list of slot ranges, which are in ascending order and do not adjoin each other.
   static final Codec<List<Slots>> LIST_CODEC =
       Codec.of(
           (runs, out) -> {
@@ -35,7 +35,7 @@ public record Slots(long first, long last) {
             return List.copyOf(runs);
           });
 
-  /// Returns the slots of entries in ascending order.
+  /// Returns the slots of these entries, which are in ascending order, as a list of ranges.
   static List<Slots> of(List<Entry> entries) {
     var runs = new ArrayList<Slots>();
     for (var entry : entries) {

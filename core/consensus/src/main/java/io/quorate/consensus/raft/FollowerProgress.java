@@ -6,7 +6,8 @@ import java.util.ArrayDeque;
 /// A leader's view of another member, and the flow control towards it (thesis 3.5, 10.2.1).
 final class FollowerProgress {
   enum State {
-    /// The leader looks for the last matching entry. One message at a time.
+    /// The leader searches for the last entry that matches the member's log, and sends only one
+    /// message at a time.
     PROBING,
     /// The logs match. Messages are pipelined, up to a limit in bytes.
     STREAMING,
@@ -22,13 +23,14 @@ final class FollowerProgress {
 
   State state = State.PROBING;
 
-  /// The next entry to send; always above [#matched].
+  /// The index of the next entry to send; always above [#matched].
   long next;
 
-  /// The member holds the log durably up to here. Never decreases within a term (R13).
+  /// The index up to which the member durably holds the leader's log. It never decreases within a
+  /// term (R13).
   long matched;
 
-  /// The latest read round that the member answered.
+  /// The number of the latest heartbeat round for confirming reads that the member has answered.
   long round;
 
   /// The decided index that the member was last told.
@@ -37,7 +39,7 @@ final class FollowerProgress {
   /// The member's decided index, as it has reported it in the state `BEHIND`.
   long position;
 
-  /// While probing: whether entries are in flight, and since when.
+  /// In the state `PROBING`: whether a message with entries is in flight, and when it was sent.
   boolean probeSent;
 
   long probedAt;
@@ -72,7 +74,7 @@ final class FollowerProgress {
     }
   }
 
-  /// The member acknowledged everything up to `index`.
+  /// Records that the member has acknowledged all entries up to `index`.
   void onAcknowledged(long index) {
     matched = Math.max(matched, index);
     next = Math.max(next, matched + 1);
@@ -85,7 +87,7 @@ final class FollowerProgress {
     probeSent = false;
   }
 
-  /// Probes again from `next`.
+  /// Returns to the state `PROBING`, and searches for the last matching entry again from `next`.
   void probe(long next) {
     this.next = Math.max(next, matched + 1);
     state = State.PROBING;

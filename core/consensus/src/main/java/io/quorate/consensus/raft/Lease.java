@@ -15,12 +15,12 @@ import java.util.function.Predicate;
 /// `leaseMillis`. Only a leadership transfer releases voters earlier. Before a transfer, the leader
 /// gives up its lease for the rest of its term, because the transfer message may be delayed.
 ///
-/// Proof of the duration. The leader begins a round at time t₀ of its own clock, and enough voters
-/// to confirm a read answer it. Each of them heard the leader after t₀, and a later leader needs
-/// the vote of at least one of them. All clocks run at a rate between 1 - ρ and 1 + ρ of true time,
-/// where ρ is the era's `leaseDriftPpm`. A voter's clock takes at least L / (1 + ρ) of true time to
-/// reach h + L. The leader's clock takes at most D / (1 - ρ) to reach t₀ + D. So no other leader is
-/// elected before t₀ + D on the leader's clock if
+/// Proof of the duration. The leader begins a heartbeat round at time t₀ of its own clock, and
+/// enough voters to confirm a read answer it. Each of them heard the leader after t₀, and a later
+/// leader needs the vote of at least one of them. All clocks run at a rate between 1 - ρ and 1 + ρ
+/// of true time, where ρ is the era's `leaseDriftPpm`. A voter's clock takes at least L / (1 + ρ)
+/// of true time to reach h + L. The leader's clock takes at most D / (1 - ρ) to reach t₀ + D. So no
+/// other leader is elected before t₀ + D on the leader's clock if
 ///
 ///     D / (1 - ρ)  ≤  L / (1 + ρ),     that is     D  ≤  L (1 - ρ) / (1 + ρ).
 ///
@@ -36,7 +36,8 @@ final class Lease {
   private final long lasts;
   private final long renewal;
 
-  /// The oldest unconfirmed round, and when it began.
+  /// The number of the oldest heartbeat round that a quorum has not confirmed yet, and the time at
+  /// which it began.
   private long round;
 
   private long began;
@@ -45,20 +46,24 @@ final class Lease {
   private long ends = NEVER;
   private boolean givenUp;
 
-  /// @param renewal the interval between the rounds that renew the lease, in nanoseconds
+  /// Creates the lease of a new leader.
+  ///
+  /// @param renewal the interval between the heartbeat rounds that renew the lease, in nanoseconds
   Lease(Era era, long renewal) {
-    // Milliseconds times ppm gives nanoseconds.
+    // The lease duration is L (1 - 2ρ). Multiplying milliseconds by parts per million gives
+    // nanoseconds.
     this.lasts = era.options().leaseMillis() * (MILLION - 2L * era.options().leaseDriftPpm());
     this.renewal = renewal;
     this.began = NEVER;
   }
 
-  /// Whether a new round must begin to renew the lease.
+  /// Whether the leader must begin a new heartbeat round to renew the lease.
   boolean needsRound(long now) {
     return lasts > 0 && !givenUp && !underWay && (began == NEVER || now - began >= renewal);
   }
 
-  /// A round begins. All later messages belong to it.
+  /// Notes that the leader has begun a heartbeat round. All messages that it sends later belong to
+  /// that round.
   void onRoundBegan(long begun, long now) {
     if (!underWay) {
       underWay = true;
@@ -67,7 +72,7 @@ final class Lease {
     }
   }
 
-  /// Extends the lease if enough voters have answered the round.
+  /// Extends the lease if enough voters have answered the pending heartbeat round.
   ///
   /// @param followed tells for a round which members have answered it or a later one
   void confirm(Quorum quorum, LongFunction<Predicate<ReplicaId>> followed) {
@@ -82,7 +87,8 @@ final class Lease {
     return !givenUp && now < ends;
   }
 
-  /// Ends the lease for the rest of the term, before voters are released.
+  /// Ends the lease for the rest of the term. The leader must do so before a leadership transfer
+  /// releases the voters from their promise not to vote.
   void giveUp() {
     givenUp = true;
   }

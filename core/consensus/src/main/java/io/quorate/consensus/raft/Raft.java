@@ -98,10 +98,10 @@ public final class Raft implements Consensus {
   private boolean tailDropped;
 
   /// Whether this member leads from its first step on, because the era names it as first leader.
-  /// All other members begin as if they had voted for it.
+  /// All other members begin as if they had voted for that leader.
   private boolean leadsFirst;
 
-  /// Whether another member should lead, see [Input.Impaired].
+  /// Whether this member is impaired, so that another member should lead; see [Input.Impaired].
   private boolean impaired;
 
   private RaftRole role = new RaftRole.Follower(null);
@@ -137,8 +137,8 @@ public final class Raft implements Consensus {
     tail.behind(decided).forEach(log::append);
     tailDropped = tail.isAnother(decided);
     if (log.last().term() > term) {
-      // The crash came after a catch-up into this term was durable, but before the term was
-      // journaled.
+      // The log ends in a higher term than the journaled one. This happens if the node crashed
+      // after a catch-up into that term was durable, but before the term was journaled.
       setTerm(log.last().term(), null);
     }
   }
@@ -244,7 +244,8 @@ public final class Raft implements Consensus {
       journalHard(out);
     }
     if (message instanceof RaftMessage.PreVoteAnswer answer) {
-      // The attempt number shows whether the answer is current. The sender may be in a lower term.
+      // A pre-vote answer is handled before its term is checked, because its sender may be in a
+      // lower term. The attempt number shows whether the answer is current.
       election.onPreVoteAnswer(now, from, answer, out);
       return;
     }

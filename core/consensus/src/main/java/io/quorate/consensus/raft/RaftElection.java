@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
 final class RaftElection {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /// All voters from this position in the era's list on use the same [head start][#headStart].
+  /// The last position in the era's list of voters that has its own [head start][#headStart]. All
+  /// later voters use the same one.
   private static final int LAST_PLACE = 8;
 
   private final Raft raft;
   private final ElectionTimer timer;
 
-  /// When this member granted a pre-vote to a candidate with precedence.
+  /// The time at which this member granted a pre-vote to a competing candidate that takes
+  /// precedence over it.
   private long gaveWay = NEVER;
 
   private long attempts;
@@ -79,14 +81,14 @@ final class RaftElection {
     timer.expire(now);
   }
 
-  /// A pre-vote was refused because this member's term was outdated. The member may have the only
-  /// log that can win, so it tries again without waiting for another election timeout. A short
-  /// pause first lets it hear a leader, if there is one.
+  /// Schedules an early retry after a pre-vote was refused because this member's term was outdated.
+  /// The member may have the only log that can win, so it does not wait for another election
+  /// timeout. A short pause first lets it hear a leader, if there is one.
   void retryInNewTerm(long now) {
     timer.resumeAt(now + 2 * raft.self.timing().heartbeatNanos());
   }
 
-  /// The leader of the current term sent a message.
+  /// Resets the election timer, because the leader of the current term has sent a message.
   void onLeaderMessage(long now, ReplicaId leader) {
     gaveWay = NEVER;
     timer.onLeaderMessage(now, leader);
@@ -116,7 +118,7 @@ final class RaftElection {
     return last.term() != mine.term() ? last.term() > mine.term() : last.index() >= mine.index();
   }
 
-  // Pre-vote (thesis 9.6): changes no durable state
+  // The methods below implement the pre-vote (thesis 9.6), which changes no durable state.
 
   private void beginPreVote(long now, Effects out) {
     attempts++;
@@ -168,8 +170,9 @@ final class RaftElection {
     out.send(from, new RaftMessage.PreVoteAnswer(raft.term(), ask.attempt(), granted));
   }
 
-  /// Of two simultaneous candidates, the one with the more up-to-date log takes precedence, then
-  /// the first in the order of the era.
+  /// Whether another candidate takes precedence over this member. Of two simultaneous candidates,
+  /// the one with the more up-to-date log takes precedence. With equal logs, the one that the era
+  /// lists first does.
   private boolean goesBefore(ReplicaId other, Point last) {
     var voters = raft.era.voters();
     return !(raft.role() instanceof RaftRole.PreCandidate)
@@ -221,10 +224,12 @@ final class RaftElection {
     return raft.self.timing().electionNanos() / 20 * (14 + 3 * place);
   }
 
-  // The vote itself (thesis 3.4)
+  // The methods below implement the actual election, which follows a successful pre-vote (thesis
+  // 3.4).
 
-  /// Starts a new term and votes for itself, in one record. The vote counts when the member's own
-  /// answer arrives, once it is durable.
+  /// Makes this member a candidate: it starts a new term and votes for itself, in one journal
+  /// record. The vote counts only when the member's answer to itself arrives, after the record is
+  /// durable.
   private void stand(long now, @Nullable ReplicaId suspected, boolean transfer, Effects out) {
     require(
         transfer || !timer.isBound(now), "started an election while a leader lease may be valid");
@@ -315,8 +320,9 @@ final class RaftElection {
     }
   }
 
-  /// The leader transfers leadership to this member (thesis 3.10). There is no pre-vote, because
-  /// followers would refuse it while they hear the leader.
+  /// Starts an election at once, because the leader is transferring leadership to this member
+  /// (thesis 3.10). There is no pre-vote, because followers would refuse it while they hear the
+  /// leader.
   void onTimeoutNow(long now, ReplicaId from, Effects out) {
     if (from.equals(raft.leader()) && raft.isVoter() && !raft.ended() && !raft.isImpaired()) {
       stand(now, null, true, out);

@@ -21,8 +21,8 @@ final class RaftFollower {
   /// beyond it must not be decided, whatever the leader says (R8).
   private long verified;
 
-  /// The latest round in which the leader reported this member as behind; `NONE` while it receives
-  /// entries.
+  /// The number of the latest heartbeat round in which the leader told this member that it is
+  /// behind and must fetch entries itself. It is `NONE` while the leader sends it entries.
   private long behindInRound = NONE;
 
   RaftFollower(Raft raft) {
@@ -131,7 +131,8 @@ final class RaftFollower {
   void onBehind(long now, ReplicaId from, RaftMessage.Behind behind, Effects out) {
     onLeaderContact(now, from);
     behindInRound = behind.round();
-    decideUpTo(behind.decided(), out); // so that it does not fetch the entries that it holds
+    // The follower decides first, so that its replica does not fetch entries that it already holds.
+    decideUpTo(behind.decided(), out);
     long decided = raft.log.decided();
     if (behind.decided() > decided) {
       out.behind(from, behind.decided());

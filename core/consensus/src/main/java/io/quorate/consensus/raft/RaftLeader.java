@@ -37,7 +37,7 @@ final class RaftLeader implements RaftRole {
   /// answered before this entry is decided (6.4).
   private final long firstIndex;
 
-  /// The last journaled entry. Later ones were appended in this step.
+  /// The index of the last journaled entry. Later entries were appended in this step.
   private long journaled;
 
   /// The index up to which the leader itself holds the log durably.
@@ -105,7 +105,8 @@ final class RaftLeader implements RaftRole {
     }
   }
 
-  /// Whether a lease allows to answer reads without a round (thesis 6.4.1).
+  /// Whether a leader lease lets the leader answer reads without a heartbeat round to confirm its
+  /// leadership (thesis 6.4.1).
   private boolean mayAnswerAlone() {
     return lease.holds(now) && !transfer.isUnderWay() && raft.log.decided() >= firstIndex;
   }
@@ -121,7 +122,7 @@ final class RaftLeader implements RaftRole {
     reads.mark(index);
   }
 
-  // Acknowledgements
+  // The methods below handle the answers of the followers.
 
   void onAppended(ReplicaId from, RaftMessage.Appended answer, Effects out) {
     if (from.equals(raft.self.id())) {
@@ -138,14 +139,15 @@ final class RaftLeader implements RaftRole {
   void onConflict(ReplicaId from, RaftMessage.Conflict answer, Effects out) {
     var peer = recordAnswer(from, answer.round(), out);
     if (answer.previous() <= peer.matched || answer.previous() >= peer.next) {
-      return; // an old answer: it has matched since, or was asked anew
+      return; // the answer is stale: the logs have matched since, or the member was probed again
     }
     var log = raft.log;
     if (answer.hint().index() < log.base().index()) {
       peer.markBehind();
       tellBehind(peer, out);
     } else {
-      // The last index where both logs may match (thesis 3.5, conflicting terms).
+      // Probe next at the last index at which the two logs may still match (thesis 3.5, conflicting
+      // terms).
       peer.probe(log.lastUpToTerm(answer.hint().index(), answer.hint().term()) + 1);
     }
   }
@@ -227,7 +229,7 @@ final class RaftLeader implements RaftRole {
     }
   }
 
-  // Sending
+  // The methods below handle the leader's timers and send its messages.
 
   void tick(Effects out) {
     if (contact.isLost(now, raft.self.timing().electionNanos(), id -> peer(id).lastHeard)) {
@@ -351,10 +353,10 @@ final class RaftLeader implements RaftRole {
     return Math.min(deadline, transfer.nextDeadline());
   }
 
-  // Leadership transfer and end
+  // The methods below transfer and end the leadership.
 
-  /// Rejects proposals until the target has all entries and has been asked to start an election, or
-  /// an election timeout has passed (thesis 3.10).
+  /// Starts a leadership transfer. The leader rejects proposals until the target has all entries
+  /// and has been asked to start an election, or an election timeout has passed (thesis 3.10).
   void transfer(ReplicaId to) {
     if (raft.era.voters().contains(to) && !to.equals(raft.self.id())) {
       transfer.begin(to, now);

@@ -9,16 +9,17 @@ import io.quorate.consensus.Message;
 import io.quorate.consensus.Point;
 import java.util.List;
 
-/// The messages of Raft. Votes and acknowledgements must wait for the disk, all others are notices.
+/// The messages of Raft. Votes and acknowledgements must wait for the disk. All other messages are
+/// notices, which need not wait.
 public sealed interface RaftMessage extends Message {
   /// The sender's term, which is durable before the message leaves.
   long term();
 
-  // Election (thesis 3.4, 9.6)
+  // The messages of pre-votes and elections (thesis 3.4, 9.6).
 
   /// Asks whether the receiver would vote for the sender in the next term.
   ///
-  /// @param attempt returned by the answer
+  /// @param attempt the number of the sender's attempt, which the answer echoes
   record AskPreVote(long term, long attempt, Point last) implements RaftMessage, Notice {}
 
   record PreVoteAnswer(long term, long attempt, boolean granted) implements RaftMessage, Notice {}
@@ -33,11 +34,11 @@ public sealed interface RaftMessage extends Message {
   /// Tells an old leader that its term is over.
   record Outdated(long term) implements RaftMessage, Notice {}
 
-  // Replication (thesis 3.5)
+  // The messages of log replication (thesis 3.5).
 
-  /// Appends entries; without entries, a heartbeat.
+  /// Raft's AppendEntries request. Without entries, it is a heartbeat.
   ///
-  /// @param round the leader's latest round, returned by the answer
+  /// @param round the number of the leader's latest heartbeat round, which the answer echoes
   /// @param previous the entry before `entries`
   /// @param decided the leader's decided index
   record Append(long term, long round, Point previous, List<Entry> entries, long decided)
@@ -63,13 +64,13 @@ public sealed interface RaftMessage extends Message {
   /// Reports the decided index of a follower that is behind.
   record Position(long term, long round, long decided) implements RaftMessage, Notice {}
 
-  // Reads (thesis 6.4)
+  // The messages with which a leader confirms its leadership for reads (thesis 6.4).
 
   record Confirm(long term, long round) implements RaftMessage, Notice {}
 
   record Confirmed(long term, long round) implements RaftMessage, Notice {}
 
-  // Leadership transfer (thesis 3.10)
+  // The message that transfers leadership (thesis 3.10).
 
   record TimeoutNow(long term) implements RaftMessage, Notice {}
 

@@ -8,10 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// The role of a member, with the data of that role only.
 sealed interface RaftRole
     permits RaftRole.Follower, RaftRole.PreCandidate, RaftRole.Candidate, RaftLeader {
-  /// @param leader the leader of the term; null until it is heard
+  /// The role of a follower.
+  ///
+  /// @param leader the leader of the term; null until this member has heard from it
   record Follower(@Nullable ReplicaId leader) implements RaftRole {}
 
-  /// Asks whether an election would succeed (thesis 9.6).
+  /// The role of a member during its pre-vote, in which it asks whether an election would succeed
+  /// (thesis 9.6).
   ///
   /// @param suspected the leader whose connection broke; null after a timeout
   /// @param candidacy the candidacy in the current term, if any: late votes may still win it
@@ -26,7 +29,7 @@ sealed interface RaftRole
     }
   }
 
-  /// Requests votes in its term.
+  /// The role of a candidate, which requests votes in its term.
   ///
   /// @param suspected the leader whose connection broke; null after a timeout
   record Candidate(Set<ReplicaId> granted, Set<ReplicaId> refused, @Nullable ReplicaId suspected)

@@ -5,8 +5,8 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import java.util.Collection;
 
-/// The end of a wait for other members. It is postponed while their messages may wait in a
-/// [backlog][Links#backlogNanos].
+/// The deadline of a wait for other members. It is postponed while their messages may be queued in
+/// a [backlog][Links#backlogNanos] on the links.
 public final class BacklogDeadline {
   private final Self self;
   private final int roundTrips;
@@ -14,7 +14,9 @@ public final class BacklogDeadline {
   private final long usualEnd;
   private long checkAt;
 
-  /// @param usualEnd the end without a backlog
+  /// Creates a deadline for the answers of the `awaited` members.
+  ///
+  /// @param usualEnd the deadline if there is no backlog
   /// @param roundTrips how many exchanges the wait needs, one after the other
   public BacklogDeadline(Self self, long usualEnd, int roundTrips, Collection<ReplicaId> awaited) {
     this.self = self;
@@ -34,12 +36,13 @@ public final class BacklogDeadline {
     return now >= checkAt;
   }
 
-  /// When to ask [#hasPassed] next.
+  /// Returns the time at which [#hasPassed] should be called next.
   public long nextCheck() {
     return checkAt;
   }
 
-  /// The same deadline, or an earlier one that ends at this time without a backlog.
+  /// Returns a deadline that, without a backlog, passes no later than `end`. If this deadline
+  /// already does, it is returned itself.
   public BacklogDeadline atMost(long end) {
     return end < usualEnd ? new BacklogDeadline(self, end, roundTrips, awaited) : this;
   }

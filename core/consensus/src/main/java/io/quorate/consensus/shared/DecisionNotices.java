@@ -18,7 +18,8 @@ public final class DecisionNotices {
   private static final long DELAY = 2_000_000;
   private static final long NONE = Long.MAX_VALUE;
 
-  /// The last index that each member awaits.
+  /// For each member that has asked for immediate notices of decisions, the last index that it
+  /// waits for.
   private final Map<ReplicaId, Long> awaited = new TreeMap<>();
 
   private long dueAt = NONE;
@@ -27,7 +28,8 @@ public final class DecisionNotices {
     awaited.put(wish.member(), wish.upTo());
   }
 
-  /// Notifies the origins of newly decided batches at once, because clients wait there.
+  /// Notifies the replicas that proposed the newly decided batches at once, because clients are
+  /// waiting at these replicas.
   ///
   /// @param entries gives the entry at an index from `from` to `upTo`
   /// @param tell sends a notice, unless the replica is no member or knows the decided index
@@ -41,7 +43,8 @@ public final class DecisionNotices {
     dueAt = Math.min(dueAt, now + DELAY);
   }
 
-  /// Called at the end of each step, after new entries were sent.
+  /// Sends the decided index to the members that have asked for immediate notices of decisions. It
+  /// is called at the end of each step, after new entries were sent.
   ///
   /// @param tell sends a notice, unless the member knows the decided index
   public void tellAwaiting(long decided, Consumer<ReplicaId> tell) {

@@ -19,12 +19,15 @@ public final class ElectionReporter {
   private Leadership lastLed = Leadership.NONE;
   private Cause cause = Reason.STARTED.cause();
 
+  /// Creates the reporter for one era.
+  ///
   /// @param named the leadership that the era begins with; without a leader if it names none
   public ElectionReporter(Leadership named) {
     this.named = named;
   }
 
-  /// Sets why there is no leader, or none yet in a new term.
+  /// Records the reason why there is no leader, or no leader yet in a new term, for the next
+  /// report.
   public void noLeader(Cause why) {
     cause = why;
   }

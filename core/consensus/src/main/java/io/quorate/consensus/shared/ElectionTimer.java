@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///   It waits for the lease time after each message from the leader. It also waits for that time
 ///   after its own start, because it does not remember when the last message came.
 public final class ElectionTimer {
-  /// The delay between two members that lost the connection to the same leader.
+  /// The delay between the elections that two members start after both have lost the connection to
+  /// the same leader.
   private static final long STAGGER_NANOS = 10_000_000;
 
   private static final long NEVER = Long.MIN_VALUE;
@@ -40,13 +41,15 @@ public final class ElectionTimer {
 
   private boolean isStarted;
 
-  /// When the next attempt begins, unless the leader is heard before.
+  /// The time at which this member's next attempt to get elected begins, unless it hears the leader
+  /// before.
   private long timeout;
 
-  /// When to act next: at the timeout or earlier.
+  /// The time at which the timer is next due: at the election timeout, or earlier.
   private long deadline;
 
-  /// The timeout without a backlog; `NEVER` if the timer must not wait for one.
+  /// The time of the election timeout without any extension for a backlog on the links. It is
+  /// `NEVER` if the timeout must not be extended.
   private long usualTimeout = NEVER;
 
   private long leaderHeard = NEVER;
@@ -74,7 +77,7 @@ public final class ElectionTimer {
     }
   }
 
-  /// When to act next: at once if the timer has not started.
+  /// Returns the time at which the timer is next due. A timer that has not started is due at once.
   ///
   /// @param isRunning whether this member acts on a timeout at all
   public long nextDeadline(boolean isRunning) {
@@ -84,9 +87,10 @@ public final class ElectionTimer {
     return isRunning ? deadline : Long.MAX_VALUE;
   }
 
-  /// Postpones a timeout while the awaited messages may wait behind data.
+  /// Postpones an election timeout while the messages of the leader or the voters may be queued
+  /// behind other data on the links.
   ///
-  /// @param leader null during an election
+  /// @param leader the present leader; null during an election
   public void awaitBacklog(long now, @Nullable ReplicaId leader) {
     if (now < timeout || usualTimeout == NEVER || (leader != null && isSuspected(leader))) {
       return;
@@ -99,12 +103,13 @@ public final class ElectionTimer {
     }
   }
 
-  /// Whether to begin a new attempt, or to repeat the requests of the current one.
+  /// Whether it is time to begin a new attempt to get elected, or to repeat the requests of the
+  /// current attempt.
   public boolean isDue(long now) {
     return now >= deadline;
   }
 
-  /// Whether the current attempt has timed out.
+  /// Whether the current attempt to get elected has timed out.
   public boolean isTimedOut(long now) {
     return now >= timeout;
   }
@@ -125,15 +130,15 @@ public final class ElectionTimer {
     deadline = timeout;
   }
 
-  /// Extends the current attempt by an election timeout.
+  /// Extends the current attempt to get elected by one election timeout.
   public void extend() {
     timeout += self.timing().electionNanos();
     usualTimeout = timeout;
     deadline = timeout;
   }
 
-  /// Resumes the current attempt at this time, or at its timeout if that is earlier. It never
-  /// resumes while a leader lease may rely on this member.
+  /// Schedules the current attempt to get elected to continue at `time`, or at its timeout if that
+  /// is earlier. It never continues while a leader lease may rely on this member.
   public void resumeAt(long time) {
     deadline = Math.min(timeout, Math.max(time, boundUntil));
   }
@@ -186,7 +191,8 @@ public final class ElectionTimer {
     return suspects.containsKey(peer);
   }
 
-  /// Whether the leader was heard within an election timeout and its backlog, and is not suspected.
+  /// Whether the leader is not suspected, and was heard within an election timeout plus the backlog
+  /// of its link.
   public boolean hearsLeader(long now, @Nullable ReplicaId leader) {
     return leader != null
         && !isSuspected(leader)

@@ -9,15 +9,16 @@ import java.util.List;
 public final class JournaledTail {
   private final ArrayList<Entry> entries = new ArrayList<>();
 
-  /// The index of the first of `entries`, or of the next one if there are none.
+  /// The index of the first entry of the tail, or the index that the next entry will get if the
+  /// tail is empty.
   private long first = 1;
 
   /// Replaces the log from index `from` on. Without entries, the log begins anew at `from`, and
   /// everything before is decided.
   public void replace(long from, List<Entry> replacing) {
     if (replacing.isEmpty() || from < first || from > last() + 1) {
-      // The entries do not adjoin the tail, so everything between the two was decided, and the
-      // replica holds it.
+      // The new entries do not adjoin the tail, so the tail starts anew. Everything between the two
+      // was decided, and the replica holds it.
       entries.clear();
       first = from;
     } else {

@@ -5,9 +5,9 @@ import io.quorate.consensus.Self;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A leader's attempt to hand over to another voter. It lasts at most one election timeout, plus
-/// the time that the entries, their acknowledgement and the order to take over wait behind other
-/// data.
+/// A leader's attempt to transfer leadership to another voter. It lasts at most one election
+/// timeout, plus the time that the entries, their acknowledgement and the request to take over are
+/// queued behind other data.
 public final class LeaderTransfer {
   private final Self self;
   private @Nullable ReplicaId target;
@@ -29,12 +29,13 @@ public final class LeaderTransfer {
     return target != null;
   }
 
-  /// Null unless a transfer is under way.
+  /// Returns the voter that should take over, or null if no transfer is under way.
   public @Nullable ReplicaId target() {
     return target;
   }
 
-  /// The target, if it needs the order to take over. Otherwise null.
+  /// Returns the target of the transfer if the request to take over must still be sent to it, and
+  /// null otherwise.
   public @Nullable ReplicaId untold() {
     return isTold ? null : target;
   }
@@ -44,8 +45,9 @@ public final class LeaderTransfer {
     toldAt = now;
   }
 
-  /// A member has answered as a follower. If the target still answers as a follower a heartbeat
-  /// after the order to take over could have arrived, it has missed that order.
+  /// Notes that a member has answered as a follower. If the target of the transfer still does so a
+  /// heartbeat interval after the request to take over could have arrived, it has missed that
+  /// request, which must then be sent again.
   public void onFollowing(ReplicaId member, long now) {
     if (member.equals(target)
         && now - toldAt >= self.timing().heartbeatNanos() + self.links().underWayNanos(member)) {
@@ -53,7 +55,7 @@ public final class LeaderTransfer {
     }
   }
 
-  /// Ends the attempt if its time is over.
+  /// Ends the transfer attempt if it has timed out.
   ///
   /// @return whether this call has ended it
   public boolean expire(long now) {

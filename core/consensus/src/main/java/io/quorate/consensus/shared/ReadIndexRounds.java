@@ -22,12 +22,14 @@ public final class ReadIndexRounds {
   private long round;
   private long marked;
 
-  /// See [io.quorate.consensus.Consensus#mark].
+  /// Makes each later read index at least `index`, because the replica that proposed that entry may
+  /// decide it before the leader does. See [io.quorate.consensus.Consensus#mark].
   public void mark(long index) {
     marked = Math.max(marked, index);
   }
 
-  /// The read index of a leader with this decided index.
+  /// Returns the leader's read index, which is its decided index or the highest marked index,
+  /// whichever is greater.
   public long index(long decided) {
     return Math.max(decided, marked);
   }
@@ -36,12 +38,13 @@ public final class ReadIndexRounds {
     collecting.add(id);
   }
 
-  /// Whether barriers wait and no round is in progress.
+  /// Whether a new confirmation round should begin: read barriers are waiting, and no round is in
+  /// progress.
   public boolean wantRound() {
     return underWay.isEmpty() && !collecting.isEmpty();
   }
 
-  /// Begins a round for all waiting barriers.
+  /// Begins a round in which the voters confirm the leadership, for all waiting read barriers.
   ///
   /// @param decided the leader's decided index
   public void begin(long begun, long decided) {

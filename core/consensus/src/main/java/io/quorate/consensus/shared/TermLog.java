@@ -144,7 +144,7 @@ public final class TermLog {
   }
 
   /// Drops all entries from an index on. None of them may be decided (R9, Z10).
-  @SuppressWarnings("NullAway") // a freed slot holds null and is never read
+  @SuppressWarnings("NullAway") // the ring may hold null, because a freed slot is never read
   public void truncateFrom(long from) {
     require(from > decided, "truncated from %d, but decided up to %d", from, decided);
     while (lastIndex() >= from) {
@@ -173,7 +173,7 @@ public final class TermLog {
     return newly;
   }
 
-  /// Restarts the log after a decided point that the replica holds.
+  /// Empties the log, so that it continues after a decided point that the replica holds.
   public void resetTo(Point point) {
     require(point.index() >= decided, "log reset to %s, but decided up to %d", point, decided);
     ring = new Entry[64];
@@ -191,7 +191,7 @@ public final class TermLog {
     shrinkWindow();
   }
 
-  @SuppressWarnings("NullAway") // a freed slot holds null and is never read
+  @SuppressWarnings("NullAway") // the ring may hold null, because a freed slot is never read
   private void shrinkWindow() {
     while (heldDecidedBytes > windowBytes && base.index() < decided) {
       var first = ring[head];

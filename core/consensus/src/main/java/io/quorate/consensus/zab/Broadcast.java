@@ -27,7 +27,7 @@ final class Broadcast {
   private final Map<ReplicaId, LearnerHandler> learners;
   private final DecisionNotices notices = new DecisionNotices();
 
-  /// The last journaled entry. Later ones were proposed in this step.
+  /// The index of the last journaled entry. Later entries were proposed in this step.
   private long journaled;
 
   /// The index up to which the leader itself holds the history durably.

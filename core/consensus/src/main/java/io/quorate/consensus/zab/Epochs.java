@@ -18,15 +18,17 @@ final class Epochs {
   private long accepted;
   private long current;
 
-  /// The leader whose NEWEPOCH was accepted. After a restart that leader is unknown, so the member
-  /// does not promise this epoch to any leader again. Otherwise two leaders with the same epoch
-  /// could both count this member.
+  /// The leader whose NEWEPOCH this member has accepted. After a restart that leader is unknown, so
+  /// the member does not promise this epoch to any leader again. Otherwise two leaders with the
+  /// same epoch could both count this member.
   private @Nullable ReplicaId acceptedFrom;
 
   /// Whether the epochs have changed since the last record of them.
   private boolean changed;
 
-  /// @param first the leader of the epoch, if all members begin in it
+  /// Creates the state of a member whose acceptedEpoch and currentEpoch are both `epoch`.
+  ///
+  /// @param first the leader of that epoch, if all members begin in it
   Epochs(long epoch, @Nullable ReplicaId first) {
     accepted = epoch;
     current = epoch;
@@ -48,7 +50,8 @@ final class Epochs {
     acceptedFrom = null;
   }
 
-  /// Raises both epochs, because the history has an entry of this epoch.
+  /// Raises acceptedEpoch and currentEpoch to at least `epoch`, because the history has an entry of
+  /// that epoch.
   void atLeast(long epoch) {
     if (epoch > current) {
       current = epoch;

@@ -49,16 +49,16 @@ final class FastLeaderElection implements ZabRole {
 
   private @Nullable ReplicaId vote;
 
-  /// The link for following the candidate that this member votes for.
+  /// The connection id with which this member will follow the candidate that it votes for.
   private @Nullable Link link;
 
   /// The members that will follow this member if it leads.
   private final Map<ReplicaId, ZabMessage.CEpoch> followers = new TreeMap<>();
 
-  /// The voters that still need an answer.
+  /// The voters whose election notifications this member has not answered yet.
   private final Set<ReplicaId> unanswered = new TreeSet<>();
 
-  /// The last notification that was sent to all voters.
+  /// The last election notification that was sent to all voters.
   private @Nullable Notification lastSent;
 
   private long roundBegan;
@@ -130,7 +130,7 @@ final class FastLeaderElection implements ZabRole {
     followers.put(from, question);
   }
 
-  /// The connection to a peer broke. Its notification no longer counts.
+  /// Discards the election notification of a peer whose connection has broken.
   void onLinkLost(ReplicaId peer) {
     notifications.remove(peer);
     present.remove(peer);
@@ -237,7 +237,8 @@ final class FastLeaderElection implements ZabRole {
       followers.keySet().removeIf(voter -> !votesForMe(voter));
       zab.lead(followers, out);
     } else if (zab.isVoter() && roundEnds.hasPassed(zab.now())) {
-      // The round elected no leader: members may have stopped, or connections may be broken.
+      // This election round has elected no leader, so a new one begins. Members may have stopped,
+      // or connections may be broken.
       beginRound(zab.round() + 1);
     }
   }

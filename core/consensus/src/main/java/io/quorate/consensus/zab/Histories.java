@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Histories {
   private Histories() {}
 
-  /// Returns the decided point, and the last point of each epoch after it.
+  /// Returns a summary of a history: its decided point, and then the last point of each epoch after
+  /// that.
   static List<Point> ends(TermLog history) {
     var ends = new ArrayList<Point>();
     ends.add(history.decidedPoint());
@@ -31,7 +32,7 @@ final class Histories {
   /// begins after it. The last zxid alone is not enough (ZK-2832), because only one of the
   /// histories may contain some of the epochs in between.
   ///
-  /// @param ends the ends of the other history
+  /// @param ends the summary of the other history, as [#ends] returns it
   /// @return null if the common point is no longer in memory
   static @Nullable Point common(TermLog history, List<Point> ends) {
     for (var end : ends.reversed()) {

@@ -16,7 +16,7 @@ final class LearnerHandler {
     AWAY("away"),
     /// The member has sent CEPOCH, but not ACK-E.
     DISCOVERING("discovering"),
-    /// The member has sent ACK-E, but was not sent NEWLEADER.
+    /// The member has sent ACK-E, but the leader has not sent it NEWLEADER yet.
     WAITING("waiting"),
     /// The member was sent NEWLEADER, but has not sent ACK-LD.
     SYNCHRONIZING("synchronizing"),
@@ -42,22 +42,24 @@ final class LearnerHandler {
   private @Nullable Link link;
   private long number;
 
-  /// The ends of the member's history, from its last ACK-E.
+  /// The summary of the member's history from its last ACK-E: its decided point, and the last point
+  /// of each epoch after that.
   List<Point> ends = List.of();
 
-  /// The last entry that was sent before NEWLEADER.
+  /// The index of the last entry that was sent to the member before NEWLEADER.
   long synchronizedTo;
 
   /// The next entry to send.
   long next;
 
-  /// The member holds the leader's history durably up to here. Never decreases within an epoch.
+  /// The index up to which the member durably holds the leader's history. It never decreases within
+  /// an epoch.
   long acked;
 
-  /// The latest read round in a ping on this link.
+  /// The number of the latest round for confirming reads that a ping on this link has carried.
   long pinged;
 
-  /// The latest read round that the member answered.
+  /// The number of the latest round for confirming reads that the member has answered.
   long round;
 
   /// The committed index that the member was last told.
@@ -75,7 +77,8 @@ final class LearnerHandler {
     this.lastHeard = now;
   }
 
-  /// Accepts a link if it is newer than the current one.
+  /// Switches to a new link from the member if that link is newer than the current one, and returns
+  /// whether it did.
   boolean connect(Link newer) {
     if (link != null && newer.compareTo(link) <= 0) {
       return false;
@@ -136,12 +139,14 @@ final class LearnerHandler {
     }
   }
 
-  /// When to send the next ping: as a heartbeat, or to recover a lost message.
+  /// Returns the time at which to send the next ping, either as a heartbeat or to recover from a
+  /// lost message.
   long pingAt(long heartbeat) {
     return (owes() ? Math.min(lastSaid, lastAsked) : lastSaid) + heartbeat;
   }
 
-  /// Whether the member must repeat its last acknowledgement.
+  /// Whether the leader must ask the member to repeat its last acknowledgement, because an answer
+  /// is overdue.
   boolean mustRepeat(long now, long heartbeat) {
     return owes() && now - lastAsked >= heartbeat;
   }

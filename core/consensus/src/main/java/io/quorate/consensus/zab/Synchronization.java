@@ -29,9 +29,9 @@ final class Synchronization {
     this.initialEnd = zab.history.lastIndex();
   }
 
-  /// The leader enters its own epoch. This is the last effect of the step, so that NEWLEADER does
-  /// not wait for the leader's disk. The leader counts itself towards the quorum once the record of
-  /// the epoch is durable.
+  /// Sets the leader's own currentEpoch to the new epoch. This is the last effect of the step, so
+  /// that NEWLEADER does not wait for the leader's disk. The leader counts itself towards the
+  /// quorum once the record of the epoch is durable.
   void enter(Effects out) {
     if (!entered) {
       entered = true;
@@ -45,8 +45,9 @@ final class Synchronization {
     return initialEnd;
   }
 
-  /// Sends TRUNC, DIFF and NEWLEADER. If the common point is no longer in memory, tells the learner
-  /// to catch up.
+  /// Synchronizes a follower or observer by sending TRUNC, DIFF and NEWLEADER. If the last point
+  /// that both histories share is no longer in memory, the leader asks the member to catch up
+  /// instead.
   void bring(LearnerHandler learner, Effects out) {
     var history = zab.history;
     var common = Histories.common(history, learner.ends);

@@ -90,10 +90,10 @@ public final class Zab implements Consensus {
 
   private long now;
 
-  /// The round of the election. It is not durable.
+  /// The number of the current round of leader election. It is not stored durably.
   private long round;
 
-  /// Whether another member should lead, see [Input.Impaired].
+  /// Whether this member is impaired, so that another member should lead; see [Input.Impaired].
   private boolean impaired;
 
   private long links;
@@ -105,7 +105,8 @@ public final class Zab implements Consensus {
   /// Whether the first step after the start is still to come.
   private boolean fresh = true;
 
-  /// Whether the journal still holds a tail of another history that was dropped at the restart.
+  /// Whether the journal still holds entries that the restart has dropped from the history, because
+  /// they conflict with the decided entries.
   private boolean tailDropped;
 
   private Zab(Era era, Self self, Point decided, List<JournalRecord> records, boolean entering) {
@@ -264,7 +265,7 @@ public final class Zab implements Consensus {
     }
   }
 
-  /// Another member reports its state in the election.
+  /// Handles an election notification, in which another member reports its state and its vote.
   void onNotification(ReplicaId from, Notification notification, Effects out) {
     if (!from.equals(self.id())) {
       role.onNotification(from, notification, out);
@@ -329,13 +330,14 @@ public final class Zab implements Consensus {
     }
   }
 
-  // Methods for the roles
+  // The methods below are called by the member's roles: election, follower and leader.
 
   long now() {
     return now;
   }
 
-  /// The end of a round of the election, or of discovery. Each takes up to two round trips.
+  /// Returns a deadline `nanos` from now, for an election round or for the discovery phase. Each of
+  /// them takes up to two round trips, so the deadline allows for two backlogs on the links.
   BacklogDeadline deadlineIn(long nanos) {
     return new BacklogDeadline(self, now + nanos, 2, era.voters());
   }
@@ -365,9 +367,9 @@ public final class Zab implements Consensus {
     return new Notification(state, round, epochs.current(), history.last(), null, true, leader);
   }
 
-  /// Goes to the election.
+  /// Leaves the present role and starts a leader election (ZooKeeper's state LOOKING).
   ///
-  /// @param preferred the candidate that wins among equals, if any
+  /// @param preferred the candidate that wins among those with equally recent histories, if any
   void look(@Nullable ReplicaId preferred, Cause why, Effects out) {
     reporter.noLeader(role instanceof ZabLeader && impaired ? Reason.IMPAIRED.cause() : why);
     if (role instanceof ZabLeader leader) {
@@ -384,6 +386,8 @@ public final class Zab implements Consensus {
     role = new ZabFollower(this, leader, link, out);
   }
 
+  /// Makes this member the prospective leader, which begins with the discovery phase.
+  ///
   /// @param followers the members that have already sent CEPOCH
   void lead(Map<ReplicaId, ZabMessage.CEpoch> followers, Effects out) {
     reporter.noLeader(Reason.CANDIDATE.cause(self.id()));

@@ -32,7 +32,8 @@ final class ZabFollower implements ZabRole {
   /// The leader's epoch; 0 until it is known.
   private long epoch;
 
-  /// Whether NEWLEADER has arrived on this link, so that the history is the leader's.
+  /// Whether NEWLEADER has arrived on this link, which means that this follower's history now
+  /// equals the leader's.
   private boolean isSynchronized;
 
   /// Whether the epoch was established with this leader, on this link or an earlier one.
@@ -43,13 +44,15 @@ final class ZabFollower implements ZabRole {
 
   private boolean ackDue;
 
-  /// When the leader has been silent for too long.
+  /// The time at which the leader will have been silent for too long, unless it is heard before.
   private long silentAt;
 
-  /// When to look for another leader: at `silentAt`, or earlier after a suspicion.
+  /// The time at which this follower looks for another leader: `silentAt`, or earlier if the leader
+  /// is suspected.
   private long leavesAt;
 
-  /// Why the follower leaves before `silentAt`.
+  /// The reason to report if the follower abandons its leader before the timeout, because of a
+  /// suspicion.
   private Reason earlyReason = Reason.CONNECTION_LOST;
 
   /// When to repeat CEPOCH if there is no answer on this link.
@@ -78,7 +81,7 @@ final class ZabFollower implements ZabRole {
     out.send(leader, new ZabMessage.CEpoch(link, zab.epochs.accepted()));
   }
 
-  // Messages from the leader
+  // The methods below handle the messages from the leader.
 
   void onLeaderMessage(ReplicaId from, FromLeader message, Effects out) {
     if (!from.equals(leader) || !message.link().equals(link) || message.number() <= received) {
@@ -106,7 +109,7 @@ final class ZabFollower implements ZabRole {
     }
   }
 
-  // Phase 1
+  // The methods below implement phase 1, discovery.
 
   private void onNewEpoch(long newEpoch, Effects out) {
     if (newEpoch < zab.epochs.accepted()) {
@@ -138,7 +141,7 @@ final class ZabFollower implements ZabRole {
             Histories.ends(zab.history)));
   }
 
-  // Phase 2
+  // The methods below implement phase 2, synchronization.
 
   /// Truncates the history, but never below the decided index (Z10). A leader that lacks decided
   /// entries is outdated, because a later epoch has decided them.
@@ -176,15 +179,16 @@ final class ZabFollower implements ZabRole {
   /// Handles the notice that this follower needs entries that the leader does not hold in memory.
   /// The follower opens another link once its replica has fetched them.
   private void onBehind(long committed, Effects out) {
-    onCommit(committed, out); // so that it does not fetch the entries that it holds
+    // The follower commits first, so that its replica does not fetch entries that it already holds.
+    onCommit(committed, out);
     phase = Phase.SYNCHRONIZATION;
     isSynchronized = false;
     behindUpTo = committed;
     out.behind(leader, behindUpTo);
   }
 
-  /// Enters the epoch after the history is journaled, and sends ACK-LD after that (ZK-4643,
-  /// ZK-4646).
+  /// Handles NEWLEADER. The follower sets its currentEpoch only after the history is journaled, and
+  /// sends ACK-LD only after that (ZK-4643, ZK-4646).
   private void onNewLeader(Effects out) {
     phase = Phase.SYNCHRONIZATION;
     isSynchronized = true;
@@ -193,7 +197,7 @@ final class ZabFollower implements ZabRole {
     out.sendDurably(leader, new ZabMessage.AckLeader(link, epoch));
   }
 
-  // Phase 3
+  // The methods below implement phase 3, broadcast.
 
   private void onCommitLeader(long committed, Effects out) {
     if (!isSynchronized) {
@@ -222,7 +226,8 @@ final class ZabFollower implements ZabRole {
     }
   }
 
-  /// This member has counted the acknowledgements itself, which replaces COMMIT.
+  /// Commits entries whose acknowledgements this member has counted itself, without waiting for the
+  /// leader's COMMIT.
   void onCounted(Input.Counted counted, Effects out) {
     if (counted.term() == epoch && isSynchronized) {
       onCommit(counted.upTo(), out);
@@ -249,9 +254,11 @@ final class ZabFollower implements ZabRole {
     }
   }
 
-  // Other events
+  // The methods below handle events other than the leader's messages: catch-ups, election
+  // notifications, suspicions and timers.
 
-  /// The replica has caught up.
+  /// Handles a catch-up of the replica. The follower opens a new link to the leader if it is no
+  /// longer behind, or if the catch-up has replaced its history.
   ///
   /// @param kept whether the history is unchanged, except for its decided index
   void onCaughtUp(boolean kept, Effects out) {
@@ -285,8 +292,8 @@ final class ZabFollower implements ZabRole {
     return successor == null ? Reason.STEPPED_DOWN.cause(leader) : Reason.TRANSFER.cause(successor);
   }
 
-  /// The connection to a peer broke, or its host is silent. If it is the leader, it has probably
-  /// stopped.
+  /// Handles a broken connection to a peer, or a silent host. If that peer is the leader, it has
+  /// probably stopped, so the follower soon looks for another leader.
   void onLinkLost(ReplicaId peer, Input.Suspicion suspicion) {
     if (peer.equals(leader)) {
       earlyReason = Reason.of(suspicion);
@@ -294,8 +301,8 @@ final class ZabFollower implements ZabRole {
     }
   }
 
-  /// How long to wait for a silent leader: a quarter longer than the leader waits for its
-  /// followers. So a leader that was only paused still finds its followers.
+  /// Returns how long a follower waits for a silent leader: 25 % longer than the leader waits for
+  /// its followers, so that a leader that was only paused still finds its followers.
   private long patience() {
     return zab.self.timing().electionNanos() + zab.self.timing().electionNanos() / 4;
   }
@@ -305,7 +312,8 @@ final class ZabFollower implements ZabRole {
     leavesAt = silentAt;
   }
 
-  /// The peer answers again. This does not prove that it still leads, so the old timeout applies.
+  /// Handles a withdrawn suspicion. That the leader answers again does not prove that it still
+  /// leads, so the original timeout applies again and is not restarted.
   void onLinkRestored(ReplicaId peer) {
     if (peer.equals(leader)) {
       leavesAt = silentAt;

@@ -41,10 +41,11 @@ final class ZabLeader implements ZabRole {
   private @Nullable Synchronization synchronization;
   private @Nullable Broadcast broadcast;
 
-  /// The epoch; 0 until it is chosen.
+  /// The epoch that this member leads; 0 until discovery has chosen it.
   private long epoch;
 
-  /// The latest read round. Pings carry it, and answers return it.
+  /// The number of the latest round in which followers confirm this leadership for reads. Pings
+  /// carry it, and their answers echo it.
   private long round;
 
   /// The deadline of discovery. A quorum has one election timeout to send CEPOCH, and then two more
@@ -104,7 +105,7 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  // Phase 1
+  // The methods below implement phase 1, discovery.
 
   /// Handles a CEPOCH. A member that has accepted a later epoch cannot follow. A quorum may have
   /// accepted that epoch too, so the leader returns to the election to find a higher one.
@@ -158,7 +159,7 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  // Phase 2
+  // The methods below implement phase 2, synchronization.
 
   /// Handles an ACK-LD, by which a member confirms that it durably holds the leader's history.
   void onAckLeader(ReplicaId from, AckLeader answer, Effects out) {
@@ -201,7 +202,7 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  // Phase 3
+  // The methods below implement phase 3, broadcast.
 
   void propose(Payload payload, Effects out) {
     if (broadcast == null) {
@@ -242,7 +243,7 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  // Reads
+  // The methods below answer read barriers.
 
   void onReadBarrier(ReadId id, Effects out) {
     if (broadcast == null || broadcast.isEnding()) {
@@ -252,7 +253,7 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  /// See [Standing#readIndex].
+  /// Returns the read index that this leader reports; see [Standing#readIndex].
   long readIndex() {
     boolean hasIndex = broadcast != null && !broadcast.isEnding();
     return hasIndex ? reads.index(zab.history.decided()) : Standing.NO_INDEX;
@@ -286,8 +287,9 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  /// Whether a member still followed after a round began, so that it had not accepted a later
-  /// epoch. Any quorum that accepts a later epoch overlaps the members that confirm a read.
+  /// Returns a test of whether a member still followed this leader after the given round for
+  /// confirming reads began, and so had not accepted a later epoch. Any quorum that accepts a later
+  /// epoch overlaps the members that confirm a read.
   private Predicate<ReplicaId> followed(long which) {
     return id -> {
       var learner = learners.get(id);
@@ -295,7 +297,8 @@ final class ZabLeader implements ZabRole {
     };
   }
 
-  // Links
+  // The methods below maintain the links to the followers and observers, and handle the leader's
+  // timers.
 
   /// Whether the leader sent this message to itself.
   private boolean isSelf(ReplicaId from, Link link) {
@@ -380,9 +383,10 @@ final class ZabLeader implements ZabRole {
     return synchronization != null && broadcast == null ? 2 * election : election;
   }
 
-  // Leadership transfer and end
+  // The methods below transfer and end the leadership.
 
-  /// Rejects proposals until the target has all entries, or an election timeout has passed.
+  /// Starts a leadership transfer. The leader rejects proposals until the target has all entries,
+  /// or an election timeout has passed.
   void transfer(ReplicaId to) {
     if (broadcast != null && zab.era.voters().contains(to) && !to.equals(zab.self.id())) {
       transfer.begin(to, zab.now());
@@ -402,9 +406,9 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  /// Transfers leadership. Zab has no such operation. So the leader returns to the election, where
-  /// its followers join it, and names the preferred winner. A more recent history still takes
-  /// precedence, so no entry is lost.
+  /// Completes a leadership transfer once the target has all entries. Zab has no such operation, so
+  /// the leader returns to the election, where its followers join it, and names the preferred
+  /// winner. A more recent history still takes precedence, so no entry is lost.
   private void handOver(Effects out) {
     var successor = transfer.target();
     if (successor == null) {

@@ -35,7 +35,7 @@ public sealed interface ZabMessage extends Message {
     LEADING
   }
 
-  // Messages of followers
+  // The messages that a follower sends to its leader.
 
   /// CEPOCH: the sender follows the receiver on this link.
   record CEpoch(Link link, long acceptedEpoch) implements ZabMessage, Notice {}
@@ -91,7 +91,8 @@ public sealed interface ZabMessage extends Message {
 
     /// A heartbeat that also confirms reads.
     ///
-    /// @param round the leader's latest read round, returned by the answer
+    /// @param round the number of the leader's latest round for confirming reads, which the answer
+    ///   echoes
     /// @param repeat whether the follower must repeat its last acknowledgement, which may be lost
     record Ping(long round, boolean repeat) implements Said {}
   }

@@ -8,6 +8,8 @@ import java.util.List;
 
 /// The durable state of a member (DSN 2011, section IV: f.p, f.a and the history h).
 public sealed interface ZabRecord extends JournalRecord {
+  /// The journal record of a member's two epochs.
+  ///
   /// @param accepted the acceptedEpoch
   /// @param current the currentEpoch
   record Promised(long accepted, long current) implements ZabRecord {

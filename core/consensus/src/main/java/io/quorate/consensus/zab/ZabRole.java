@@ -12,10 +12,10 @@ sealed interface ZabRole permits FastLeaderElection, ZabFollower, ZabLeader {
   /// The leader of the established epoch that this member takes part in, if any.
   @Nullable ReplicaId establishedLeader();
 
-  /// Another member reports its state in the election.
+  /// Handles an election notification, in which another member reports its state and its vote.
   void onNotification(ReplicaId from, ZabMessage.Notification notification, Effects out);
 
-  /// See [Standing#held].
+  /// Returns the index up to which this member holds the leader's history; see [Standing#held].
   default long held() {
     return 0;
   }

@@ -38,7 +38,9 @@ public final class Applier<R> {
     int next;
     boolean isAdmitted;
 
-    /// @param next how many commands were applied before
+    /// Creates the state for applying a batch.
+    ///
+    /// @param next the number of the batch's commands that were applied earlier
     InProgress(Payload.@Nullable Batch batch, boolean isOwn, List<Bytes> commands, int next) {
       require(next <= commands.size(), "%d commands of %d were applied", next, commands.size());
       this.batch = batch;
@@ -80,8 +82,8 @@ public final class Applier<R> {
   private long waitingSince;
   private long ownBatchBegunAt;
 
-  /// Numbers the waits, so that the callback of an earlier wait or of a replaced state has no
-  /// effect.
+  /// A counter that numbers the waits for the state machine's storage, so that the callback of an
+  /// earlier wait, or of a state that has been replaced, has no effect.
   private long waits;
 
   public Applier(
@@ -121,12 +123,12 @@ public final class Applier<R> {
     return delay;
   }
 
-  /// The number of decided entries that are not due yet.
+  /// Returns the number of decided entries that the apply delay for local reads still holds back.
   public long delayedEntries() {
     return decided.index() - Math.clamp(delay.lastDue(), applied.index(), decided.index());
   }
 
-  /// See [BatchWindows#admits].
+  /// Whether a batch may still take effect; see [BatchWindows#admits].
   public boolean mayTakeEffect(BatchId id) {
     return windows.admits(id);
   }
@@ -136,7 +138,8 @@ public final class Applier<R> {
     return !queue.isEmpty() && !room.fits(0);
   }
 
-  /// Announces entries to the state machine that are being journaled and will probably be decided.
+  /// Gives the state machine advance notice of entries that are being journaled and will probably
+  /// be decided.
   public void expect(List<Entry> entries) {
     for (var entry : entries) {
       if (entry.payload() instanceof Payload.Batch batch) {
@@ -145,6 +148,8 @@ public final class Applier<R> {
     }
   }
 
+  /// Queues newly decided entries to be applied.
+  ///
   /// @param entries the entries after the last decided one
   /// @param ofEntries the era to which they belong
   public void onDecided(List<Entry> entries, Era ofEntries) {
@@ -166,8 +171,8 @@ public final class Applier<R> {
   /// Takes over the decided entries that a start has found in the journal, and that are not applied
   /// yet.
   ///
-  /// @param eras they include the eras of these entries. The journal does not record how long an
-  ///   entry has waited, so the longest apply delay of these eras begins again
+  /// @param eras a list that includes the eras of these entries. The journal does not record how
+  ///   long an entry has waited, so the longest apply delay of these eras begins again
   public void onRestored(Point lastDecided, List<Era> eras) {
     long longest =
         eras.stream().mapToLong(each -> each.options().applyDelayNanos()).max().orElse(0);
@@ -255,6 +260,8 @@ public final class Applier<R> {
     return new InProgress(batch, isOwn, commands, next);
   }
 
+  /// Applies commands of the current entry until the time is up or the state machine has to wait.
+  ///
   /// @return whether all commands of the entry are applied
   private boolean work(InProgress current, long end) {
     while (current.next < current.commands.size()) {
@@ -307,7 +314,8 @@ public final class Applier<R> {
     return new ReplicaMetadata(era.get(), windows).encode();
   }
 
-  /// The state machine now holds a newer state, from another replica.
+  /// Continues from a newer state, which the state machine has installed from another replica's
+  /// image.
   public void onInstalled(StateMachine.Durable installed) {
     var point = installed.applied();
     require(point.index() > applied.index(), "installed %s over %s", point, applied);

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /// learners, no-ops, stop-signs or fetched entries. An image needs no delay, because the replica
 /// that sent it has already waited for each of its entries.
 public final class ApplyDelay {
-  /// The entries from an index on are not due before a time.
+  /// A delay: the entries from index `from` on must not be applied before the time `until`.
   private record Hold(long from, long until) {}
 
   private final LongSupplier clock;
@@ -34,7 +34,7 @@ public final class ApplyDelay {
     return holds.isEmpty() ? Long.MAX_VALUE : holds.getFirst().from - 1;
   }
 
-  /// When [#tick] has to be called.
+  /// Returns the time at which the oldest delay ends, when [#tick] has to be called.
   public long nextDeadline() {
     return holds.isEmpty() ? Long.MAX_VALUE : holds.getFirst().until;
   }

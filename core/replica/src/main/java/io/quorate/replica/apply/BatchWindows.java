@@ -28,7 +28,7 @@ final class BatchWindows {
   private static final class Window {
     long incarnation;
 
-    /// Numbers up to this one took effect, or no longer can.
+    /// The batch number up to which all batches of the origin have taken effect, or no longer can.
     long floor;
 
     final TreeSet<Long> above = new TreeSet<>();
@@ -36,7 +36,7 @@ final class BatchWindows {
 
   private final Map<ReplicaId, Window> windows = new TreeMap<>();
 
-  /// The windows of a stored state.
+  /// Reads the record of which batches have taken effect from the metadata of a stored state.
   static BatchWindows of(StateMachine.Durable state) {
     return state.metadata().isEmpty() ? new BatchWindows() : ReplicaMetadata.of(state).windows();
   }
@@ -94,7 +94,7 @@ final class BatchWindows {
     window.floor = Math.max(window.floor, lowest);
   }
 
-  /// Forgets the origins that are not members of an era.
+  /// Forgets the batches of all proposing replicas that are not members of `era`.
   void keepMembersOf(Era era) {
     windows.keySet().removeIf(origin -> !era.isMember(origin));
   }

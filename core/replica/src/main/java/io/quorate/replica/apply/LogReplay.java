@@ -24,7 +24,7 @@ import java.util.function.ToLongFunction;
 /// Undecided entries are applied too, because other members may have known them to be decided. So
 /// the resulting state must never take part in the old group again.
 public final class LogReplay {
-  /// What the replays of a node share.
+  /// The dependencies that all log replays of a node share.
   ///
   /// @param keptBy gives, for a journal record, the last index of the earlier log that the record
   ///   does not truncate

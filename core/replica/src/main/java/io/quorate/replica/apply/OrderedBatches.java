@@ -11,7 +11,9 @@ public final class OrderedBatches {
   private final SequencedSet<BatchId> open = new LinkedHashSet<>();
   private final Predicate<BatchId> mayTakeEffect;
 
-  /// @param mayTakeEffect false for a batch that is applied
+  /// Creates an empty set of batches.
+  ///
+  /// @param mayTakeEffect returns false for a batch that has been applied
   public OrderedBatches(Predicate<BatchId> mayTakeEffect) {
     this.mayTakeEffect = mayTakeEffect;
   }
@@ -31,7 +33,7 @@ public final class OrderedBatches {
     open.remove(id);
   }
 
-  /// The leadership or the era has changed.
+  /// Forgets all batches, because the leadership or the era has changed.
   public void clear() {
     open.clear();
   }

@@ -27,11 +27,15 @@ public final class TailReplay {
   /// Whether the state machine has reported that it is ready for the commands of the next entry.
   private boolean isAdmitted;
 
+  /// Creates a replay that applies all commands of the log.
+  ///
   /// @param machine a state machine that has applied nothing since it was opened
   public TailReplay(StateMachine<?> machine) {
     this(machine, () -> false);
   }
 
+  /// Creates a replay that can be cut short.
+  ///
   /// @param isOver is asked before each command of the log. While it is true, commands are dropped
   public TailReplay(StateMachine<?> machine, BooleanSupplier isOver) {
     this.isOver = isOver;
@@ -42,7 +46,8 @@ public final class TailReplay {
     this.appliedCommands = state.appliedCommands();
   }
 
-  /// The entries before the first stop-sign, and before the first batch with a certain command.
+  /// Returns the entries before the first stop-sign, and before the first batch with a command that
+  /// matches `isEnd`.
   public static List<Entry> upTo(List<Entry> tail, Predicate<Bytes> isEnd) {
     return tail.stream()
         .takeWhile(entry -> !(entry.payload() instanceof Payload.StopSign))
@@ -50,7 +55,7 @@ public final class TailReplay {
         .toList();
   }
 
-  /// Whether a replay may change the state.
+  /// Whether any of these entries has a command, so that replaying them may change the state.
   public static boolean hasCommands(List<Entry> tail) {
     return tail.stream().anyMatch(entry -> !commandsOf(entry).isEmpty());
   }

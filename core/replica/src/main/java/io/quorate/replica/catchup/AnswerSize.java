@@ -22,7 +22,8 @@ final class AnswerSize {
   /// least this size.
   private static final int NEAR_PIECE_BYTES = 1 << 20;
 
-  /// When an answer was asked for, and how many bytes had arrived by then.
+  /// A request in flight: the time at which it was sent, and the total number of bytes that had
+  /// been received by then.
   record Request(long at, long receivedBytes) {}
 
   private final long goalNanos;
@@ -37,16 +38,17 @@ final class AnswerSize {
     this.goalNanos = electionTimeoutNanos / 4;
   }
 
-  /// A new request leaves now.
+  /// Notes that a request is being sent, and returns the record from which the rate of its answer
+  /// is later measured.
   Request onRequest(long now) {
     return new Request(now, receivedBytes);
   }
 
-  /// How many pieces to ask for at a time. The answers on a link with little bandwidth are as slow
-  /// as those of a distant source, but such a link gets only one piece, because its window is
-  /// small.
+  /// Returns how many pieces of an image to request at a time. The answers on a link with little
+  /// bandwidth are as slow as those of a distant source, but such a link gets only one piece,
+  /// because its window is small.
   ///
-  /// @param most the limit of the source
+  /// @param most the maximum number of pieces that the source allows
   /// @param imageBytes the size of the image, as offered. An image that fits into the window is
   ///   split only if the source is distant
   int pieces(int most, long imageBytes) {
@@ -58,7 +60,7 @@ final class AnswerSize {
     return Math.clamp(Math.min(1 + fastestNanos / NANOS_PER_PIECE, window / FIRST_BYTES), 1, most);
   }
 
-  /// The size of each of that many pieces.
+  /// Returns the size of each piece if the window is split into `pieces` pieces.
   int pieceBytes(int pieces) {
     return Math.min(window / pieces, ReplicaMessage.MAX_PIECE_BYTES);
   }

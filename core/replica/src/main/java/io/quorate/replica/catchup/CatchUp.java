@@ -24,21 +24,22 @@ import java.util.stream.IntStream;
 /// lacks would first add to its full disk.
 public final class CatchUp implements ImageLimits.Receiver {
 
-  /// How often a request is repeated to a member that has answered before, until another member is
-  /// asked. The number is high, because the present source keeps the entries that this replica
-  /// needs, and another member may lack them. The replica would then need a new image, which may
-  /// have gigabytes.
+  /// The number of times that a request is repeated to a member that has answered before, until
+  /// another member is asked. The number is high, because the present source keeps the entries that
+  /// this replica needs, and another member may lack them. The replica would then need a new image,
+  /// which may have gigabytes.
   private static final int MAX_RETRIES = 15;
 
-  /// How often an empty replica sends its first request within one timeout. Its node has just
-  /// started, so the links to and from the source may not be open yet.
+  /// The number of times that a replica without a state sends its first request within one timeout.
+  /// It repeats the request because its node has just started, so the links to and from the source
+  /// may not be open yet.
   private static final int FIRST_ATTEMPTS = 10;
 
-  /// An image that does not fit is asked for again after this many timeouts, because it may have
-  /// shrunk. The replica looks for new room after each timeout.
+  /// The number of timeouts after which an image that did not fit on the disk is requested again,
+  /// because it may have shrunk. The replica checks for new disk space after each timeout.
   private static final int TIMEOUTS_FOR_ROOM = 5;
 
-  /// The longest pause after an image that has failed, in timeouts.
+  /// The longest pause after a failed transfer of an image, as a number of timeouts.
   private static final int MAX_PAUSE_TIMEOUTS = 64;
 
   /// A group counts as shrunk if it is smaller than the replica's state by more than an eighth, and
@@ -57,18 +58,21 @@ public final class CatchUp implements ImageLimits.Receiver {
   private final LongSupplier clock;
   private final long timeoutNanos;
 
-  /// The other members, and replicas of later eras that have reported a higher index.
+  /// The replicas that can be asked for entries: the other members, and replicas of later eras that
+  /// have reported a higher index.
   private final List<ReplicaId> others;
 
-  /// Entries up to this index are decided somewhere.
+  /// The index to catch up to. Some other replica has reported the entries up to it as decided.
   private long target;
 
-  /// The index that a replica which has stopped following asks for when its group has shrunk.
-  /// Unlike the entry at [#target], this entry may not exist, because the replica's state may be
-  /// larger only because its own clean-up after a compaction is late.
+  /// The index to catch up to after this replica has stopped following because of a full disk, and
+  /// the group's state has become smaller than its own. Unlike the entry at [#target], this entry
+  /// may not exist, because the replica's state may be larger only because its own clean-up after a
+  /// compaction is late.
   private long guessedTarget;
 
-  /// An image of a lower index is ignored, so its request times out.
+  /// The lowest index of an image that this replica accepts. The offer of an older image is
+  /// ignored, so the request for it times out.
   private long earliestImage;
 
   /// The member that is asked, as an index into `others` modulo their number.
@@ -80,7 +84,8 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// How often the present request was repeated.
   private int retries;
 
-  /// The member that last reported a higher index. It is asked next, once. -1 means none.
+  /// The position in `others` of the member that last reported a higher index, or -1 if there is
+  /// none. That member is asked next, but only once.
   private int nextSource = -1;
 
   /// How many members in a row have answered that they have no later entries.
@@ -89,17 +94,18 @@ public final class CatchUp implements ImageLimits.Receiver {
   private long request;
   private long askedAt;
 
-  /// The first attempt of the present request for entries.
+  /// The time and the byte count at which the present request for entries was first sent.
   private AnswerSize.Request pulled = new AnswerSize.Request(0, 0);
 
   private long deadline = Long.MAX_VALUE;
 
   private CatchUpState state = Waiting.IDLE;
 
-  /// The room on the disk that ends [Waiting#FOR_ROOM] early.
+  /// The free disk space that an image needs. Once that much is free, the wait in
+  /// [Waiting#FOR_ROOM] ends early.
   private long neededBytes;
 
-  /// The replica has lacked the entries up to [#oldTarget] since this time.
+  /// The time since which the replica has lacked the entries up to [#oldTarget].
   private long behindSince;
 
   private long oldTarget;
@@ -113,11 +119,13 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// How many images in a row were damaged, or were cancelled by their senders.
   private int failedImages;
 
-  /// Whether the last event about an image was that it does not fit.
+  /// Whether the last reported event about an image was that it does not fit on the disk.
   private boolean lacksRoom;
 
   private boolean isStopped;
 
+  /// Creates the catch-up of one replica, which is idle at first.
+  ///
   /// @param others the other members; may be empty
   /// @param timeoutNanos an unanswered request counts as lost after this time
   public CatchUp(
@@ -182,7 +190,8 @@ public final class CatchUp implements ImageLimits.Receiver {
     earliestImage = index;
   }
 
-  /// The replica is in another era. A request that is under way continues.
+  /// Replaces the members to fetch from, because the replica has moved to another era. A request
+  /// that is in flight continues.
   ///
   /// @param members the other members of that era
   public void onEra(List<ReplicaId> members) {
@@ -201,15 +210,17 @@ public final class CatchUp implements ImageLimits.Receiver {
     return others.indexOf(other);
   }
 
-  /// A replica is in a later era, so it has the entries up to the base of that era.
+  /// Starts to catch up from a replica that is in a later era, and therefore has the entries up to
+  /// the base of that era.
   public void onLaterEra(ReplicaId other, long base) {
     placeOf(other);
     onBehind(other, base);
   }
 
-  /// Decided entries up to at least `atLeast` are missing here.
+  /// Starts or continues to catch up, because this replica lacks decided entries up to at least
+  /// `atLeast`.
   ///
-  /// @param hint who probably has them
+  /// @param hint the member that probably has these entries
   public void onBehind(ReplicaId hint, long atLeast) {
     if (others.isEmpty()) {
       return;
@@ -237,7 +248,9 @@ public final class CatchUp implements ImageLimits.Receiver {
     pullFrom(Math.max(others.indexOf(hint), 0));
   }
 
-  /// The replica does not follow, and its leader has reported the size of the group.
+  /// Handles the group size that the leader reports while this replica has stopped following. If
+  /// the group has become clearly smaller than this replica's state, the replica starts to catch
+  /// up.
   public void onGroupSize(ReplicaId leader, long bytes) {
     groupBytes = bytes;
     if (hasShrunk() && isIdle() && !replica.isEmpty() && !others.isEmpty()) {
@@ -251,7 +264,7 @@ public final class CatchUp implements ImageLimits.Receiver {
     return groupBytes < own - Math.max(own / SHRUNK_PART, MIN_SHRUNK_BYTES);
   }
 
-  /// The replica follows again.
+  /// Resumes catching up, because the replica follows the log again after its disk was full.
   public void onFollowing() {
     groupBytes = Long.MAX_VALUE;
     guessedTarget = 0;
@@ -282,7 +295,9 @@ public final class CatchUp implements ImageLimits.Receiver {
       retries++;
       repeat();
     } else {
-      if (failedImages == 0) { // otherwise the earlier cause says more
+      if (failedImages == 0) {
+        // This cause is recorded only if no image has failed, because the cause of a failed image
+        // is more informative.
         onFailure(
             "PEER sends neither the missing entries nor a snapshot: see the status of that node");
       }
@@ -339,8 +354,8 @@ public final class CatchUp implements ImageLimits.Receiver {
     pullFrom(firstUpFrom(next));
   }
 
-  /// The first member from this one on that is not down. Asking a member that is down would cost a
-  /// timeout, while the group may be waiting for this replica.
+  /// Returns the position of the first member, starting at `member`, that is not down. Asking a
+  /// member that is down would cost a timeout, while the group may be waiting for this replica.
   private int firstUpFrom(int member) {
     return IntStream.range(member, member + others.size())
         .filter(each -> !replica.isDown(others.get(each % others.size())))
@@ -516,10 +531,10 @@ public final class CatchUp implements ImageLimits.Receiver {
 
   private void pauseImages(long neededBytes, String why) {
     this.neededBytes = neededBytes;
-    onProgress(); // the events of images report this wait
+    onProgress(); // the wait is reported as an image event, not as a failure
     dropInstallation(why);
     limits.endReceiving(this);
-    request++; // a repeated offer is ignored
+    request++; // a new request number makes the replica ignore a repeated offer
     hasAnswered = false;
     retries = 0;
     await(Waiting.FOR_ROOM, clock.getAsLong() + timeoutNanos);
@@ -600,11 +615,14 @@ public final class CatchUp implements ImageLimits.Receiver {
     storage.run(stored, () -> onStored(download, stored, nextAt));
   }
 
-  /// Whether the state of another replica is replacing the one here.
+  /// Whether an image of another replica's state is being downloaded or installed to replace this
+  /// replica's state.
   public boolean isInstalling() {
     return state instanceof Download || state == Waiting.FOR_SWITCH;
   }
 
+  /// Continues a download after the storage worker has stored a piece of the image.
+  ///
   /// @param nextAt the earliest time to ask for the next piece
   private void onStored(Download download, StoredPiece result, long nextAt) {
     download.bufferedBytes = result.bufferedBytes;
@@ -634,13 +652,15 @@ public final class CatchUp implements ImageLimits.Receiver {
     }
   }
 
-  /// The installed state has replaced the one before.
+  /// Continues with the entries after an image, once the installed state has replaced the previous
+  /// one.
   public void onSwitched() {
     limits.endReceiving(this);
     pull();
   }
 
-  /// The group is deleted. Drops an unfinished installation as soon as no worker fills it.
+  /// Stops catching up, because the group is deleted. An unfinished installation of an image is
+  /// dropped as soon as no worker writes to it.
   public void stop() {
     isStopped = true;
     limits.endReceiving(this);

@@ -29,9 +29,9 @@ public final class CatchUpSource implements ImageLimits.Sender {
   /// An image is closed this long after the last request for a piece of it.
   private static final long IMAGE_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /// The shorter timeout for an image that applies while another replica waits for one. Once the
-  /// reading replica has all data, its image is closed after twice this time, even if no replica
-  /// waits.
+  /// The shorter timeout after which an unused image is closed while another replica is waiting for
+  /// an image. Once the receiving replica has all data, its image is closed after twice this time,
+  /// even if no replica is waiting.
   private static final long CROWDED_TIMEOUT_NANOS = 1_000_000_000L;
 
   /// After this many damaged images, no further one is offered. The second image does not use the
@@ -44,19 +44,22 @@ public final class CatchUpSource implements ImageLimits.Sender {
     final StateMachine.Image image;
     long lastRequest;
 
-    /// See [AnswerSize#extraNanos].
+    /// The time by which the image's timeout is extended because its pieces in flight are larger
+    /// than requested; see [AnswerSize#extraNanos].
     long extraNanos;
 
-    /// The piece that was read last.
+    /// The number of the piece that was last read from the image.
     long number = -1;
 
-    /// Whether no piece follows that one.
+    /// Whether the piece that was read last is the final piece of the image.
     boolean isLast;
 
-    /// The first piece of the latest request. The reader has all earlier ones.
+    /// The number of the first piece in the latest request. The receiving replica has all earlier
+    /// pieces.
     long asked = -1;
 
-    /// The last piece that may be sent, and the size for new pieces.
+    /// The number of the last piece that the receiving replica has requested, and the maximum size
+    /// of new pieces.
     long allowed = -1;
 
     int maxBytes;
@@ -123,6 +126,8 @@ public final class CatchUpSource implements ImageLimits.Sender {
   private boolean offersImages = true;
   private boolean isStopped;
 
+  /// Creates the source from which other replicas of the group catch up.
+  ///
   /// @param incarnation the incarnation of the node, so that image numbers from before a restart
   ///   are not used again
   public CatchUpSource(
@@ -290,13 +295,15 @@ public final class CatchUpSource implements ImageLimits.Sender {
         });
   }
 
-  /// @param part null at the end of the image
+  /// Sends the next piece of an image, and keeps it in case it must be sent again.
+  ///
+  /// @param part the content of the piece; null at the end of the image
   private void send(
       OpenImage open, @Nullable Bytes part, int maxBytes, ReplicaMessage.Sender answers) {
     open.number++;
     open.isLast = part == null;
     if (open.isLast) {
-      open.close(); // only the pieces that were sent may be needed again
+      open.close(); // the image is no longer read: a repetition needs only the pieces already sent
     }
     var content = requireNonNullElse(part, Bytes.EMPTY);
     var piece = new ReplicaMessage.Piece(open.offer.image(), open.number, open.isLast, content);
@@ -339,7 +346,8 @@ public final class CatchUpSource implements ImageLimits.Sender {
     return deadline;
   }
 
-  /// The group is deleted. Closes each image as soon as no worker uses it.
+  /// Stops serving images, because the group is deleted. Each open image is closed as soon as no
+  /// worker uses it.
   public void stop() {
     isStopped = true;
     closeIf(open -> true);

@@ -8,11 +8,11 @@ import java.util.TreeMap;
 /// What a replica that catches up waits for.
 sealed interface CatchUpState {
 
-  /// The states without an image.
+  /// The states in which no image is being downloaded.
   enum Waiting implements CatchUpState {
     IDLE,
     FOR_ANSWER,
-    /// Waits for its turn to receive an image.
+    /// The replica waits until the node's limit on concurrent transfers lets it receive an image.
     FOR_TURN,
     /// Waits to try again after an image that did not fit on the disk, or that was meant for a
     /// newer replica on this node.
@@ -48,7 +48,7 @@ sealed interface CatchUpState {
     /// The part of [#storedBytes] that never takes disk space.
     long memoryOnlyBytes;
 
-    /// The pieces that have arrived before their turn, by number.
+    /// The pieces of the image that have arrived before they can be stored, by their number.
     final Map<Long, ReplicaMessage.Piece> early = new TreeMap<>();
 
     /// The pieces that were asked for and have not arrived, by number.

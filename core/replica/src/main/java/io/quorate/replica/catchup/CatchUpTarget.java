@@ -13,38 +13,42 @@ public interface CatchUpTarget extends ReplicaMessage.Sender {
   /// The index up to which this replica has all decided entries.
   long decided();
 
-  /// The number of its group.
+  /// Returns the number of the replica's group.
   int group();
 
-  /// See `Liveness.isDown`.
+  /// Whether the node of another replica is down; see `Liveness.isDown`.
   boolean isDown(ReplicaId other);
 
-  /// See `Liveness.isReceivingFrom`.
+  /// Whether data are arriving from the node of another replica; see `Liveness.isReceivingFrom`.
   boolean isReceivingFrom(ReplicaId other);
 
-  /// See [io.quorate.consensus.Links#backlogNanos].
+  /// Returns how long a message to another replica and its answer may wait behind other data; see
+  /// [io.quorate.consensus.Links#backlogNanos].
   long backlogNanos(ReplicaId other);
 
   /// Whether the replica has no state yet, so that only an image helps.
   boolean isEmpty();
 
-  /// See [StateMachine#sizeBytes].
+  /// Returns the size of the replica's state; see [StateMachine#sizeBytes].
   long sizeBytes();
 
-  /// See `Replica.follow`.
+  /// Whether the replica follows its group's log, which it may stop doing when its disk is full;
+  /// see `Replica.follow`.
   boolean isFollowing();
 
   void onImage(ImageEvent event);
 
   Setbacks setbacks();
 
-  /// Whether its image goes before the images of other groups.
+  /// Whether this replica may receive its image before the waiting replicas of other groups.
   boolean isUrgent();
 
+  /// Hands the replica decided entries that were fetched from another replica.
+  ///
   /// @param entries the entries after the last one that this replica has
   void onFetched(List<Entry> entries);
 
-  /// Begins to fill a state machine beside the present one.
+  /// Begins to install an offered image in a new state machine, beside the present one.
   StateMachine.Installation begin(ReplicaMessage.Offer offer);
 
   /// Whether a state is from an era in which this node has a newer replica of the group. That
@@ -52,6 +56,7 @@ public interface CatchUpTarget extends ReplicaMessage.Sender {
   /// clients.
   boolean isOfSuccessor(StateMachine.Durable state);
 
-  /// The image is complete and durable. [CatchUp#onSwitched] must follow.
+  /// Called when a received image is complete and durable. The replica must later call
+  /// [CatchUp#onSwitched].
   void onInstalled(StateMachine.Installation installation, StateMachine.Durable state);
 }

@@ -21,12 +21,13 @@ public final class ImageLimits {
   /// an open image keeps old data in the storage.
   private static final int MAX_IMAGES = 2;
 
-  /// A piece is at most the free space divided by this number.
+  /// The divisor that limits the size of a piece of an image: a piece is at most the free disk
+  /// space divided by this number.
   private static final int PIECES_IN_FREE_SPACE = 4;
 
   /// A replica that sends images.
   interface Sender {
-    /// The images that are being taken or read.
+    /// Returns the number of images that this replica is taking or sending.
     int openImages();
 
     /// Closes the images that their readers seem to have given up.
@@ -61,16 +62,17 @@ public final class ImageLimits {
   /// its rate.
   private static final long MAX_CREDIT_NANOS = 100_000_000;
 
-  /// After a delay longer than this, the rate limit starts again without credit.
+  /// If a transfer of images falls behind its rate limit by more than this time, it counts as
+  /// paused, and later pieces may not go faster to make up for it.
   private static final long PAUSE_NANOS = 1_000_000_000;
 
   private final long bytesPerSecond;
   private final DiskSpace space;
 
-  /// The bytes that the receivers still expect.
+  /// For each replica that receives an image, the number of bytes that it still expects.
   private final Map<Receiver, Long> expected = new LinkedHashMap<>();
 
-  /// The images that have not fitted, by group.
+  /// The images that did not fit on the disk, by group.
   private final Map<Integer, Shortage> shortages = new TreeMap<>();
 
   private final Set<Sender> senders = new LinkedHashSet<>();
@@ -80,7 +82,9 @@ public final class ImageLimits {
   private long receivedBytes;
   private long nextPieceAt = Long.MIN_VALUE;
 
-  /// @param bytesPerSecond the limit for all images that the node receives
+  /// Creates the limits of one node.
+  ///
+  /// @param bytesPerSecond the rate limit for all images that the node receives
   public ImageLimits(long bytesPerSecond, DiskSpace space) {
     this.space = space;
     this.bytesPerSecond = bytesPerSecond;
@@ -103,7 +107,7 @@ public final class ImageLimits {
   /// Whether a replica may receive an image now. If not, it waits for its turn. In both cases
   /// [#endReceiving] must follow.
   ///
-  /// @param isUrgent whether it goes before all that wait
+  /// @param isUrgent whether the replica goes before all others that wait
   boolean mayReceive(Receiver receiver, boolean isUrgent) {
     if (receivers.contains(receiver) || receivers.size() < MAX_IMAGES) {
       receivers.add(receiver);
@@ -116,7 +120,8 @@ public final class ImageLimits {
     return false;
   }
 
-  /// A replica no longer receives an image, nor waits for its turn.
+  /// Notes that a replica has stopped receiving an image or waiting for one, and lets the next
+  /// waiting replica begin.
   void endReceiving(Receiver receiver) {
     waiting.remove(receiver);
     expected.remove(receiver);
@@ -185,7 +190,8 @@ public final class ImageLimits {
     return Math.max(space.roomBytes(), DiskRoom.withoutMargin(left));
   }
 
-  /// Whether one more image would fit beside those that arrive.
+  /// Whether one more image would fit on the disk, in addition to the images that are being
+  /// received.
   boolean hasRoomFor(long bytes, Present present) {
     return bytes < roomFor(bytes, present) - expectedBytes();
   }
@@ -195,7 +201,8 @@ public final class ImageLimits {
     return space.hasReserveLeft();
   }
 
-  /// Describes an image that has not fitted.
+  /// Returns the event which reports that an image did not fit on the disk, and how much space is
+  /// missing.
   ImageEvent.NoRoom shortageOf(long bytes, Present present) {
     long missingAlone = bytes + space.missingRoomBytes();
     long missing = present.bytes < 0 ? missingAlone : bytes - roomFor(bytes, present);
@@ -205,7 +212,8 @@ public final class ImageLimits {
         present.bytes >= 0 && missingAlone < present.bytes);
   }
 
-  /// Whether other images arrive, so that one that does not fit now may fit after them.
+  /// Whether the node is receiving other images too, in which case an image that does not fit now
+  /// may fit once they are complete.
   boolean isReceivingOthers() {
     return expected.size() > 1;
   }
@@ -234,7 +242,7 @@ public final class ImageLimits {
     return nextPieceAt;
   }
 
-  /// The bytes of all pieces since the node's start.
+  /// Returns the total size of the pieces of images that the node has received since its start.
   public long receivedBytes() {
     return receivedBytes;
   }

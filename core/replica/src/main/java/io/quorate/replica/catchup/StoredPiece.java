@@ -5,7 +5,8 @@ import io.quorate.replica.messages.ReplicaMessage;
 import io.quorate.replica.ports.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/// The storage worker's part: stores a piece, and with the last one makes the state durable.
+/// The task with which the storage worker stores one piece of a received image. After the last
+/// piece, it makes the state durable.
 final class StoredPiece implements Runnable {
   private final StateMachine.Installation installation;
   private final ReplicaMessage.Piece piece;
@@ -16,10 +17,11 @@ final class StoredPiece implements Runnable {
 
   StateMachine.@Nullable Durable state;
 
-  /// See [StateMachine.Installation#bufferedBytes].
+  /// The stored bytes that will take disk space only later; see
+  /// [StateMachine.Installation#bufferedBytes].
   long bufferedBytes;
 
-  /// See [StateMachine.Installation#memoryOnlyBytes].
+  /// The stored bytes that never take disk space; see [StateMachine.Installation#memoryOnlyBytes].
   long memoryOnlyBytes;
 
   StoredPiece(

@@ -45,7 +45,7 @@ public final class EraAnnouncer {
     }
   }
 
-  /// Tells the members of the era, and the members of the one before.
+  /// Announces the present era to its members, and to the members of the previous era.
   public void tellAll(Era before) {
     var members = new TreeSet<>(before.members());
     members.addAll(replica.era().members());

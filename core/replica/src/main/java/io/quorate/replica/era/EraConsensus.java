@@ -95,7 +95,7 @@ public final class EraConsensus {
   /// The nodes that the machine knows to be silent.
   private SortedSet<Long> silent = Collections.emptySortedSet();
 
-  /// An era that has not been entered yet.
+  /// Creates the holder for an era that the replica has not entered yet.
   public EraConsensus(Era era, Function<String, Protocol> protocols, Self self) {
     require(
         era.featureLevel() <= FeatureLevel.UNDERSTOOD,
@@ -125,8 +125,8 @@ public final class EraConsensus {
     return era.isMember(self.id());
   }
 
-  /// Takes part in the era for the first time. Only at the era's base may its first leader lead
-  /// without an election.
+  /// Creates the consensus machine when the replica takes part in the era for the first time. The
+  /// era's first leader may lead without an election only if its log ends at the era's base.
   ///
   /// @param decided the last entry that is decided and held here
   public void enter(Point decided) {
@@ -137,7 +137,7 @@ public final class EraConsensus {
     }
   }
 
-  /// Takes part again after a restart.
+  /// Restores the consensus machine from the journal after a restart.
   ///
   /// @param decided the last entry that is decided and held here
   /// @param records the machine's journal records since its last checkpoint
@@ -151,7 +151,9 @@ public final class EraConsensus {
     inputs.add(input);
   }
 
-  /// @return false if too many bytes wait already; then the batch was not added
+  /// Queues a batch to be proposed in the next step.
+  ///
+  /// @return false if the batch was not queued, because too many bytes are waiting already
   public boolean propose(Payload.Batch batch) {
     boolean accepted = reserve(batch.size());
     if (accepted) {
@@ -160,6 +162,9 @@ public final class EraConsensus {
     return accepted;
   }
 
+  /// Decodes a consensus message and queues it for the next step. The message is dropped if too
+  /// many bytes are waiting already.
+  ///
   /// @throws MalformedException if the bytes are not a message of the era's protocol
   public void receive(ReplicaId from, Bytes message) throws MalformedException {
     if (reserve(message.length())) {
@@ -173,8 +178,8 @@ public final class EraConsensus {
     return fits;
   }
 
-  /// Entries up to this one were fetched from another replica, and are durable when the next step
-  /// takes place.
+  /// Notes that the entries up to `decided` were fetched from another replica. The consensus
+  /// machine gets this input in its next step, by which time the entries are durable.
   public void onCaughtUp(Point decided) {
     caughtUp = hasEntered() ? decided : null;
   }
@@ -229,8 +234,8 @@ public final class EraConsensus {
     return isTime ? deadline + sleptNanos : deadline;
   }
 
-  /// Leaves a time out of the machine's clock, so that its timers do not advance. The replica has
-  /// slept for that time, or has waited for slow disks.
+  /// Subtracts a duration from the consensus machine's clock, so that its timers do not advance.
+  /// The replica has slept for that time, or has waited for slow disks.
   public void onSlept(long nanos) {
     sleptNanos += nanos;
   }

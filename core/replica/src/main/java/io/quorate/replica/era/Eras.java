@@ -23,7 +23,7 @@ public final class Eras {
     throw new InvariantException("entry %s precedes the eras %s".formatted(index + 1, all()));
   }
 
-  /// Oldest first. The list does not change, so a worker may use it.
+  /// Returns all known eras, oldest first. The list is immutable, so a worker thread may use it.
   public List<Era> all() {
     return List.copyOf(byNumber.values());
   }

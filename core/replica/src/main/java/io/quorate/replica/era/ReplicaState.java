@@ -4,8 +4,8 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import java.util.List;
 
-/// Where a replica is in its life. A replica that its journal restores starts as [Waiting], any
-/// other as [Created].
+/// The lifecycle state of a replica. A replica that is restored from its journal starts as
+/// [Waiting], and any other as [Created].
 ///
 /// | from | to | when |
 /// | --- | --- | --- |
@@ -17,7 +17,7 @@ import java.util.List;
 /// | [Waiting], [Active] | [Waiting] | an image or the restored state belongs to a later era |
 /// | [Ending] | [Waiting] | that step or fetch is over |
 public sealed interface ReplicaState {
-  /// The group has not begun here.
+  /// The replica has been created, but its group has not begun on this node.
   record Created() implements ReplicaState {}
 
   /// The replica waits for its first image.
@@ -42,7 +42,8 @@ public sealed interface ReplicaState {
   /// @param next the era that the stop-sign names
   record Ending(Era next) implements ReplicaState {}
 
-  /// Whether the table above has this transition.
+  /// Whether a replica may go from this state to `next`, according to the table of transitions in
+  /// [ReplicaState].
   default boolean leadsTo(ReplicaState next) {
     return switch (next) {
       case Created _ -> false;

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/// What the replicas that catch up from this one still need of its journal.
+/// Tracks which parts of this replica's journal are still needed by the replicas that catch up from
+/// it.
 ///
 /// A replica that has read an image continues with the entries after it. If the journal deleted
 /// them in the meantime, the replica would have to begin again with a new image, and under load it
@@ -17,17 +18,18 @@ import java.util.function.LongSupplier;
 /// twice the bytes that the replica has read of its image. For a replica without an image, it is
 /// the size of what the replica lacked when it began to read.
 public final class CatchUpReaders {
-  /// A replica is forgotten this long after its last request.
+  /// A replica that is catching up is forgotten this long after its last request.
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
   private static final class Reader {
-    /// The index of the next entry that it needs.
+    /// The index of the next entry that the replica which is catching up needs.
     long next;
 
     long maxBytes;
     long lastRequest;
 
-    /// See `AnswerSize.extraNanos`.
+    /// The time by which the replica's timeout is extended because an answer was larger than
+    /// requested; see `AnswerSize.extraNanos`.
     long extraNanos;
 
     long expiresAt() {
@@ -49,7 +51,8 @@ public final class CatchUpReaders {
     this.clock = clock;
   }
 
-  /// A replica reads entries of the journal.
+  /// Notes that a replica which is catching up reads the journal's entries, starting at index
+  /// `from`.
   public void onEntries(ReplicaId replica, long from) {
     var reader = readers.get(replica);
     if (reader == null) {
@@ -61,18 +64,22 @@ public final class CatchUpReaders {
     reader.lastRequest = clock.getAsLong();
   }
 
-  /// A replica begins to read an image.
+  /// Notes that a replica begins to read an image, so that the journal keeps the entries after that
+  /// image.
   ///
   /// @param applied the last entry that the image contains
   public void onImage(ReplicaId replica, long applied) {
     var reader = new Reader();
     reader.next = applied + 1;
-    reader.maxBytes = journal.bytesFrom(journal.recentStart()); // the first pieces may take time
+    // The replica starts with an allowance of journal bytes, because the first pieces of its image
+    // may take time.
+    reader.maxBytes = journal.bytesFrom(journal.recentStart());
     reader.lastRequest = clock.getAsLong();
     readers.put(replica, reader);
   }
 
-  /// A replica has got a piece of its image.
+  /// Notes that a piece of an image was sent to a replica, which raises the limit on what the
+  /// journal keeps for that replica.
   public void onPiece(ReplicaId replica, int bytes) {
     var reader = readers.get(replica);
     if (reader != null) {
@@ -81,7 +88,8 @@ public final class CatchUpReaders {
     }
   }
 
-  /// An answer to a replica has left. See `AnswerSize.extraNanos`.
+  /// Notes that an answer was sent to a replica, and extends that replica's timeout by
+  /// `extraNanos`. See `AnswerSize.extraNanos`.
   public void onAnswer(ReplicaId replica, long extraNanos) {
     var reader = readers.get(replica);
     if (reader != null) {
@@ -89,7 +97,7 @@ public final class CatchUpReaders {
     }
   }
 
-  /// A replica has caught up.
+  /// Forgets a replica that has caught up.
   public void remove(ReplicaId replica) {
     readers.remove(replica);
   }
@@ -112,7 +120,7 @@ public final class CatchUpReaders {
     return oldest;
   }
 
-  /// Forgets silent replicas.
+  /// Forgets the replicas that have stopped sending catch-up requests.
   ///
   /// @return whether the journal has kept segments that no replica reads any more
   public boolean tick(long now) {

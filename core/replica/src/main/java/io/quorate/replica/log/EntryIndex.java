@@ -8,14 +8,15 @@ import java.util.List;
 /// Maps the index of each entry in the journal to the frame with its latest record. Takes 8 bytes
 /// per entry.
 public final class EntryIndex {
-  /// Frames are numbered from 1.
+  /// The frame number of an entry that is not in the journal. Real frames are numbered from 1.
   private static final long NONE = 0;
 
   private long[] frames = new long[16];
   private long first = 1;
   private long last;
 
-  /// Entries below this index were trimmed, and are not added again.
+  /// The lowest index that may still be added. Entries below it were trimmed, and are not added
+  /// again.
   private long floor = 1;
 
   /// The lowest index that may be in the journal; `last() + 1` if there is none.

@@ -54,7 +54,8 @@ public final class EntryReader {
     this.worker = worker;
   }
 
-  /// The journal must keep this frame and all later ones: a read under way needs them.
+  /// Returns the oldest journal frame that a read in progress needs. The journal must keep that
+  /// frame and all later ones.
   long oldestFrameInUse() {
     long oldest = Long.MAX_VALUE;
     for (long frame : oldestFrames.values()) {
@@ -69,6 +70,9 @@ public final class EntryReader {
     read(from, to, USUAL_BYTES, then);
   }
 
+  /// Reads durable entries from `from` to at most `to`, up to a size limit, and passes them to
+  /// `then` in the loop.
+  ///
   /// @param maxBytes the read ends with the entry that reaches this size
   public void read(long from, long to, int maxBytes, Consumer<List<Entry>> then) {
     var places = new TreeMap<Long, Journal.Place>();
@@ -97,7 +101,7 @@ public final class EntryReader {
         });
   }
 
-  /// Reads one entry within this call.
+  /// Reads one entry synchronously, on the calling thread.
   ///
   /// @throws DamageException if the frame is damaged
   Entry readNow(long at) throws DamageException {
@@ -127,7 +131,7 @@ public final class EntryReader {
     return entries;
   }
 
-  /// The worker's part of a read.
+  /// The task that reads the entries from the journal's frames on a worker thread.
   private final class Read implements Runnable {
     private final List<Era> known;
     private final long from;

@@ -10,16 +10,19 @@ import java.util.function.Consumer;
 /// recent part of the journal. A continuous backup may still need them, because the replica on the
 /// next node has only the entries after its image.
 public final class FormerLogs {
-  /// The pseudo group number under which the journal keeps these frames. No real group has it.
+  /// The pseudo group number under which the journal keeps the frames of replicas that have left.
+  /// No real group has this number.
   private static final int HOLDER = -1;
 
+  /// The log of a replica that has left this node.
+  ///
   /// @param last the last entry that is known to be decided
   public record Log(int group, EntryIndex index, EntryReader reader, long last) {}
 
   private final Journal journal;
   private final List<Log> logs = new ArrayList<>();
 
-  /// The journal may have deleted the frames before this one.
+  /// The oldest frame that the journal is known to keep. It may have deleted the earlier ones.
   private long firstFrame;
 
   public FormerLogs(Journal journal) {
@@ -51,7 +54,8 @@ public final class FormerLogs {
     return entry <= log.last && log.index.holds(entry) && log.index.frameOf(entry) >= firstFrame;
   }
 
-  /// Reads like [EntryReader#read]. The result is empty if no log has the first entry.
+  /// Reads entries of a replica that has left, like [EntryReader#read]. The result is empty if no
+  /// such log has the entry at `from`.
   public void read(int group, long from, int maxBytes, Consumer<List<Entry>> then) {
     for (var log : logs) {
       if (log.group == group && holds(log, from)) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a group that its journal items describe at the start of a node.
 public final class JournalHistory {
-  /// The directory of a state machine that no image has replaced.
+  /// The directory in which a state machine is stored until an image first replaces it.
   public static final String FIRST_DIRECTORY = "1";
 
   private final Function<String, Protocol> protocols;
@@ -203,7 +203,7 @@ public final class JournalHistory {
   /// Checks that the journal continues a stored state.
   ///
   /// @param preceding see [io.quorate.journal.Journal.Check]
-  /// @throws DamageException if one of the two is missing, or is an older copy
+  /// @throws DamageException if the journal or the state is missing, or is an older copy
   public void requireContinues(StateMachine.Stored stored, @Nullable String preceding)
       throws DamageException {
     long applied = stored.state().applied().index();
@@ -224,7 +224,8 @@ public final class JournalHistory {
     }
   }
 
-  /// The entry at [#decidedWith].
+  /// Returns the position of the last entry that the journal or the state proves to be decided; see
+  /// [#decidedWith].
   ///
   /// @throws DamageException if the journal lacks decided entries that the state needs
   public Point lastDecided(StateMachine.Durable state, EntryReader reader) throws DamageException {

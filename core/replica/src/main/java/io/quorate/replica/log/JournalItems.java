@@ -15,30 +15,37 @@ import java.util.function.Function;
 
 /// The items that a replica writes to the journal, and their binary forms.
 public final class JournalItems {
-  /// A record of the era's consensus machine. Content: the era number, and the record.
+  /// The item type for a record of the era's consensus machine. Content: the era number, and the
+  /// record.
   static final int RECORD = 1;
 
-  /// Says that the entries up to an index are decided. Content: the index.
+  /// The item type which says that the entries up to an index are decided. Content: the index.
   static final int DECIDED = 2;
 
-  /// Decided entries that were fetched from another replica. Content: the entries.
+  /// The item type for decided entries that were fetched from another replica. Content: the
+  /// entries.
   static final int FETCHED = 3;
 
-  /// The replica takes part in the first era from here on. Content: the era.
+  /// The item type which says that the replica takes part in the group's first era from here on.
+  /// Content: the era.
   public static final int ERA_START = 4;
 
-  /// The state machine was replaced by another replica's image: see [Installed].
+  /// The item type which says that the state machine was replaced by another replica's image: see
+  /// [Installed].
   static final int INSTALLED = 5;
 
-  /// Everything before this item is needed only for its decided entries: see [Checkpoint]. Each era
-  /// after the first begins with one.
+  /// The item type for a [Checkpoint]. All earlier items are needed only for their decided entries.
+  /// Each era after the first begins with a checkpoint.
   static final int CHECKPOINT = 6;
 
-  /// The group is deleted. It has no later items.
+  /// The item type which says that the group is deleted. The group has no later items.
   static final int DELETED = 7;
 
   private JournalItems() {}
 
+  /// The content of a checkpoint item: everything that a replica needs at a restart, except decided
+  /// entries.
+  ///
   /// @param decided the last decided entry
   /// @param directory the state machine's directory
   /// @param records the consensus machine's own checkpoint; empty if it has not taken a step
@@ -51,7 +58,8 @@ public final class JournalItems {
       List<JournalRecord> records,
       long addedIn,
       List<Era> earlier) {
-    /// Updates the index of entries in the same way when the item is written and when it is read.
+    /// Adds the checkpoint's entries to the index of entries. Both writing and reading the item
+    /// call this method, so that they update the index in the same way.
     void addTo(EntryIndex index, long frame) {
       if (records.isEmpty()) {
         index.truncateAfter(decided.index()); // entries after a stop-sign are void
@@ -62,6 +70,8 @@ public final class JournalItems {
     }
   }
 
+  /// The content of the item which says that an image has replaced the state machine.
+  ///
   /// @param point the last entry that the state holds
   /// @param era the era of that entry
   /// @param directory the state machine's directory from now on
@@ -93,7 +103,8 @@ public final class JournalItems {
     for (var record : checkpoint.records) {
       protocol.records().write(record, out);
     }
-    // In the first era, the item ends here, as versions below the feature level for changes expect.
+    // In the first era, the checkpoint item ends here, because versions below the feature level
+    // `CHANGES` expect no further fields.
     if (checkpoint.era.number() > 1 || checkpoint.addedIn > 1) {
       out.varint(checkpoint.addedIn);
       out.list(checkpoint.earlier, Era.CODEC::write);
@@ -128,7 +139,7 @@ public final class JournalItems {
 
   /// The entries in an item; empty if its type holds none.
   ///
-  /// @param eras the records of other eras count as empty
+  /// @param eras the known eras. A record of any other era counts as having no entries
   static List<Entry> entries(
       int type, Bytes content, Function<String, Protocol> protocols, List<Era> eras)
       throws MalformedException {

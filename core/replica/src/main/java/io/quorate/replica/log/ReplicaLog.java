@@ -27,7 +27,7 @@ public final class ReplicaLog {
   private final StateMachine<?> stateMachine;
   private final long flushBytes;
 
-  /// Where the state machine lives.
+  /// The directory in which the state machine is stored.
   private String directory;
 
   /// The frame of the newest checkpoint. Once it is durable, a start needs no older frame, except
@@ -51,12 +51,14 @@ public final class ReplicaLog {
   /// group's first item in a segment.
   private boolean isCheckpointDue;
 
-  /// Whether older segments may still be kept for this group.
+  /// Whether the journal may still keep segments from before the newest checkpoint for this group.
   private boolean keepsOlder;
 
   /// Whether the journal holds the group: it has begun, and is not deleted.
   private boolean isHeld;
 
+  /// Creates the replica's log from what a start has found in the journal.
+  ///
   /// @param flushBytes the state machine is flushed after this many journaled bytes, which bounds
   ///   how much a start replays
   /// @param decided the index up to which a start knows that entries are decided
@@ -105,7 +107,8 @@ public final class ReplicaLog {
     return lastHardStateFrame;
   }
 
-  // Writing. Each method returns the frame that will make the item durable.
+  // The methods below write items to the journal. Those with a result return the number of the
+  // frame that will make the item durable.
 
   public long writeEraStart(Era era) {
     hold();
@@ -157,8 +160,8 @@ public final class ReplicaLog {
     return end();
   }
 
-  /// Continues in the era of an installed state, whose item must precede this one in the same
-  /// frame.
+  /// Writes a checkpoint that starts the era of an installed image. The item that records the
+  /// installation must precede it in the same frame.
   public long writeEraOf(JournalItems.Installed installed, Protocol protocol) {
     journal.hold(group);
     return write(
@@ -175,7 +178,7 @@ public final class ReplicaLog {
   /// Writes the deletion of the group. A later start ignores the group.
   public long writeDeleted() {
     isHeld = false;
-    isCheckpointDue = false; // it would undo the deletion
+    isCheckpointDue = false; // a checkpoint would undo the deletion
     journal.begin(group, JournalItems.DELETED);
     return end();
   }
@@ -185,7 +188,8 @@ public final class ReplicaLog {
     return lastFrame;
   }
 
-  /// The installed state has replaced the one before.
+  /// Notes that an installed image has replaced the state, and forgets the entries that the image
+  /// contains.
   public void onInstalled(Point point, String newDirectory) {
     isHeld = true;
     directory = newDirectory;
@@ -193,9 +197,9 @@ public final class ReplicaLog {
     journaledDecided = point.index();
   }
 
-  // Checkpoints
+  // The methods below write checkpoints.
 
-  /// A new journal segment begins.
+  /// Notes that a new journal segment begins, in which the group needs a checkpoint.
   ///
   /// @return whether the checkpoint must be written now, because items of the group wait for that
   ///   segment
@@ -208,7 +212,8 @@ public final class ReplicaLog {
     return isCheckpointDue;
   }
 
-  /// Whether the group has no checkpoint in the present segment, or still keeps older ones.
+  /// Whether the group has no checkpoint in the present journal segment, or still keeps older
+  /// segments.
   public boolean needsCheckpoint() {
     return isCheckpointDue || keepsOlder;
   }
@@ -239,7 +244,7 @@ public final class ReplicaLog {
     return checkpointFrame <= journal.durable();
   }
 
-  // Releasing
+  // The methods below release the journal segments that the replica no longer needs.
 
   /// Releases the segments before a new checkpoint once that checkpoint is durable. If the state
   /// machine has decided entries that are not durable in its storage, it is flushed first.
@@ -282,8 +287,8 @@ public final class ReplicaLog {
     });
   }
 
-  /// Forgets old entries that the state machine has flushed. The newest ones stay for replicas that
-  /// lag a little, and those that a replica reads to catch up.
+  /// Forgets old entries that the state machine has flushed. It keeps the newest entries, for
+  /// replicas that lag a little, and the entries that a replica is reading to catch up.
   public void trim() {
     long flushed = stateMachine.durableState().applied().index();
     long keepFrom = Math.min(journal.recentStart(), readers.oldestFrame());
@@ -293,7 +298,9 @@ public final class ReplicaLog {
         && (!index.holds(first) || index.frameOf(first) < keepFrom)) {
       first++;
     }
-    index.trimTo(Math.min(first, flushed + 1)); // later entries may still be missing, and come
+    // The index is never trimmed beyond the flushed entries, because later entries may be missing
+    // now and arrive later.
+    index.trimTo(Math.min(first, flushed + 1));
     eras.trimTo(Math.min(index.first(), flushed + 1));
     if (isCheckpointDurable()) {
       long needed = Math.min(checkpointFrame, reader.oldestFrameInUse());

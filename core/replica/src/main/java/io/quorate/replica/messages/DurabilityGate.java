@@ -74,13 +74,13 @@ public final class DurabilityGate {
     return stepFrame <= journal.durable();
   }
 
-  /// The era has ended, so its messages are never sent.
+  /// Drops all held messages without sending them, because their era has ended.
   public void dropMessages() {
     notices.clear();
     messages.clear();
   }
 
-  /// More frames are durable.
+  /// Delivers the messages and runs the actions whose journal frames have become durable.
   ///
   /// @param isWithheld whether messages stay held, because the replica does not take part in its
   ///   group at present

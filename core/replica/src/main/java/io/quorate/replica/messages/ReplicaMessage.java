@@ -49,7 +49,8 @@ public sealed interface ReplicaMessage {
   /// @param last whether no piece follows
   record Piece(long image, long number, boolean last, Bytes content) implements ReplicaMessage {}
 
-  /// The image is closed: begin again with [Pull].
+  /// Says that the sender has closed the requested image. The receiver must begin again with
+  /// [Pull].
   record ImageGone(long image) implements ReplicaMessage {}
 
   /// Says that the leader has gone to sleep. The receiver may sleep too if it has the same leader
@@ -58,13 +59,14 @@ public sealed interface ReplicaMessage {
   /// @param term the term of the leader, as clients see it
   record Sleep(long era, long term, long decided) implements ReplicaMessage {}
 
-  /// Tells the sender's era, so all earlier ones have ended. A receiver in an earlier era catches
-  /// up, and one in a later era answers with its own.
+  /// Announces the sender's era, which implies that all earlier eras have ended. A receiver in an
+  /// earlier era catches up, and a receiver in a later era answers with its own era.
   ///
   /// @param base the index of the stop-sign before the era
   record InEra(long era, long base) implements ReplicaMessage {}
 
-  /// A message of `OriginCounting`.
+  /// A message that lets a replica far from the leader count the acknowledgements of its own
+  /// writes; see `OriginCounting`.
   sealed interface OfCounting extends ReplicaMessage {
     long era();
 
@@ -76,7 +78,8 @@ public sealed interface ReplicaMessage {
   /// proposed it.
   record Mark(long era, long term, ReplicaId origin, long index) implements OfCounting {}
 
-  /// Tells an origin that the sender durably holds the log of a term's leader up to an index.
+  /// Tells the replica that proposed an entry that the sender durably holds the log of a term's
+  /// leader up to an index.
   record Held(long era, long term, long upTo) implements OfCounting {}
 
   /// Sends messages to other replicas.
@@ -105,7 +108,7 @@ public sealed interface ReplicaMessage {
     return Math.clamp(in.count(), 1, most);
   }
 
-  /// Whether it answers a request of `CatchUp`.
+  /// Whether this message answers a request of `CatchUp`.
   default boolean isForCatchUp() {
     return this instanceof Pulled
         || this instanceof Offer

@@ -1,4 +1,5 @@
-/// The messages between replicas, and the places where they wait.
+/// The messages between replicas, and the queues that hold them back until the journal is durable
+/// or their era has begun.
 @NullMarked
 package io.quorate.replica.messages;
 

@@ -25,6 +25,8 @@ public final class Commands {
     return Bytes.of(out.array(), 0, out.length());
   }
 
+  /// Splits an encoded batch into its commands.
+  ///
   /// @throws MalformedException if the bytes are not a batch of commands
   public static List<Bytes> split(Bytes batch) throws MalformedException {
     var commands = new ArrayList<Bytes>();

@@ -3,22 +3,26 @@ package io.quorate.replica.ports;
 /// The free space on a node's disk, as it was last measured, and what one group may take of it. Any
 /// thread may ask for the sizes.
 public interface DiskRoom {
-  /// What the disk's reserve of free space is used for. Each purpose has a *grant*: the most space
-  /// that all groups of the node together may take for it. Only [#DELETES] and [#MARKERS] are
-  /// [charged][DiskRoom#charge], because only these grants are used by many groups at once.
+  /// A purpose for which the disk's reserve of free space is used. Each purpose has a *grant*: the
+  /// most space that all groups of the node together may take for it. Only [#DELETES] and
+  /// [#MARKERS] are [charged][DiskRoom#charge], because only these grants are used by many groups
+  /// at once.
   enum Purpose {
-    /// The history of small deletes between two compactions, while puts are refused.
+    /// The reserve space for the history that small deletes write between two compactions, while
+    /// puts are refused.
     DELETES(8),
 
-    /// The growth of `default` on a node that has stopped following its other groups.
+    /// The reserve space for the growth of the group `default`, on a node that has stopped
+    /// following its other groups.
     DIRECTORY(8),
 
-    /// The copy of one file of values. No file is larger than this grant, and a disk without room
-    /// has one copy under way at a time.
+    /// The reserve space for the copy of one value file. No value file is larger than this grant,
+    /// and a disk without room makes only one copy at a time.
     VALUE_COPY(4),
 
-    /// The tombstones that the engine keeps for removed entries until it has rewritten their files.
-    /// This grant shrinks with the free space, because removals have to go on until the last byte.
+    /// The reserve space for the tombstones that the storage engine keeps for removed entries until
+    /// it has rewritten their files. This grant shrinks with the free space, because removals have
+    /// to go on until the last byte.
     MARKERS(4),
 
     /// The space that copies must leave free for the journal and for the flushes of the engine.
@@ -31,7 +35,7 @@ public interface DiskRoom {
     }
   }
 
-  /// For work that is not part of a running node.
+  /// A disk with unlimited free space, for work that is not part of a running node.
   DiskRoom UNLIMITED =
       new DiskRoom() {
         @Override
@@ -56,13 +60,15 @@ public interface DiskRoom {
     return (purpose == Purpose.MARKERS ? freeBytes() : reserveBytes()) / purpose.divisor;
   }
 
-  /// The part of a grant that is guaranteed to this group, whatever the other groups take. Half of
-  /// each grant is divided equally among the groups, so that no group can stop the others.
+  /// Returns the part of the reserve space for a purpose that is guaranteed to this group, whatever
+  /// the other groups take. Half of the space for each purpose is divided equally among the groups,
+  /// so that no group can block the others.
   default long shareOf(Purpose purpose) {
     return grantOf(purpose) / 2;
   }
 
-  /// Records how much this group has taken for a purpose. Only the node's loop may call it.
+  /// Records how much of the disk's reserve this group has taken for a purpose. Only the node's
+  /// loop may call it.
   ///
   /// @return whether the group may take more
   default boolean charge(Purpose purpose, long bytes) {
@@ -84,8 +90,9 @@ public interface DiskRoom {
     return roomBytes() > 0;
   }
 
-  /// The space for work that can wait: further replicas, and the history of large deletes. It ends
-  /// well before the reserve, so that such work never makes the disk full.
+  /// Returns the free space that is available to work that can wait: further replicas, and the
+  /// history of large deletes. That space ends well before the reserve, so that such work never
+  /// makes the disk full.
   default long roomBytes() {
     return Math.max(0, -missingRoomBytes());
   }
@@ -101,7 +108,8 @@ public interface DiskRoom {
     return freeBytes() - grantOf(Purpose.FLUSHES);
   }
 
-  /// Whether a quarter of the reserve is left. Below that, only work that frees space may begin.
+  /// Whether more than a quarter of the disk's reserve is still free. Below that, only work that
+  /// frees space may begin.
   default boolean hasReserveLeft() {
     return freeBytes() > reserveBytes() / 4;
   }

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 /// Measures the free space on a node's disk, sets the size of its reserve, and tracks what each
 /// group has taken from the grants of that reserve.
 public final class DiskSpace implements DiskRoom {
-  /// The reserve for rewrites is this fraction of the disk, up to a maximum.
+  /// The reserve for rewrites is the size of the disk divided by this number, up to a maximum.
   private static final int REWRITE_PART = 10;
 
   private static final long MAX_REWRITE_BYTES = 1 << 30;
 
   private static final int JOURNAL_SEGMENTS = 2;
 
-  /// The whole reserve is at most this fraction of the disk.
+  /// The whole reserve is at most the size of the disk divided by this number.
   private static final int MAX_PART = 4;
 
   /// The shortest interval between two measurements. The actual interval is the time in which
@@ -40,7 +40,9 @@ public final class DiskSpace implements DiskRoom {
   private boolean isFull;
   private long measuresAt = Long.MIN_VALUE;
 
-  /// @param reader measures the disk
+  /// Creates the tracker, and measures the disk for the first time.
+  ///
+  /// @param reader the worker that measures the disk from then on
   /// @param segmentBytes the size of a journal segment
   public DiskSpace(Disk disk, Worker reader, long segmentBytes) {
     this.disk = disk;
@@ -50,7 +52,7 @@ public final class DiskSpace implements DiskRoom {
     this.isFull = space.free() < reserveBytes();
   }
 
-  /// Begins a measurement if the last one is old.
+  /// Starts to measure the free space on a worker if the next measurement is due.
   public void turn(long now) {
     if (now >= measuresAt) {
       measuresAt = Long.MAX_VALUE;
@@ -71,12 +73,13 @@ public final class DiskSpace implements DiskRoom {
     space = disk.space();
   }
 
-  /// The disk as one group sees it, until [#forget].
+  /// Returns one group's view of the disk, which tracks that group's use of the reserve until
+  /// [#forget] is called.
   public DiskRoom forGroup(int number) {
     return accounts.computeIfAbsent(number, _ -> new Account());
   }
 
-  /// A group has left this node.
+  /// Forgets how much of the reserve a group has used, because the group has left this node.
   public void forget(int number) {
     accounts.remove(number);
   }
@@ -99,8 +102,9 @@ public final class DiskSpace implements DiskRoom {
       return grantOf(purpose) / 2 / Math.max(1, accounts.size());
     }
 
-    /// Half of the grant is divided into the groups' shares. What the groups take beyond their
-    /// shares must together fit into the other half.
+    /// Records how much of the reserve the group has taken for a purpose, and returns whether it
+    /// may take more. Half of the space for that purpose is divided into equal shares for the
+    /// groups. What the groups take beyond their shares must together fit into the other half.
     @Override
     public boolean charge(Purpose purpose, long bytes) {
       taken.put(purpose, bytes);

@@ -6,14 +6,18 @@ import io.quorate.consensus.ReplicaId;
 public sealed interface ImageEvent {
   /// Why a replica takes an image instead of entries.
   enum Need {
-    /// The replica has just been added.
+    /// The replica needs an image because it has just been added, and has no state.
     EMPTY,
-    /// The member that it has asked no longer has the entries that it lacks.
+    /// The replica needs an image because the member that it has asked no longer has the missing
+    /// entries.
     ENTRIES_GONE,
-    /// Its disk is full, and the image takes less space than the entries would.
+    /// The replica takes an image because its disk is full, and the image takes less space than the
+    /// entries would.
     DISK_FULL
   }
 
+  /// The transfer of an image has begun.
+  ///
   /// @param bytes the size of the image as its sender estimates it; 0 if it is unknown
   record Begun(ReplicaId from, long bytes, Need need) implements ImageEvent {}
 

@@ -24,7 +24,7 @@ public interface Liveness {
   /// Whether the disk of a node is full, so that its replicas may have stopped following.
   boolean isFull(long node);
 
-  /// False if [#diskDelayNanos] is 0 for all nodes.
+  /// Whether any node's disk may be slow. It is false if [#diskDelayNanos] is 0 for all nodes.
   boolean hasSlowDisks();
 
   /// How long the disk of this or another node has recently taken to answer; 0 unless that was

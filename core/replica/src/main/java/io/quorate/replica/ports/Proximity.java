@@ -8,6 +8,7 @@ public interface Proximity {
   boolean isAmongNearest(long node, Era era);
 
   /// Whether the voter on a node would save time by [counting][OriginCounting] the acknowledgements
-  /// of its writes, while this node leads. False until all nodes understand the messages.
+  /// of its writes, while this node leads. It is false until all nodes understand the messages that
+  /// such counting needs.
   boolean shouldCountItself(long node, Era era);
 }

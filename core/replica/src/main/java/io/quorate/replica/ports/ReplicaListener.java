@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <R> the result of a command
 public interface ReplicaListener<R> {
-  /// A batch that this replica proposed since its start took effect.
+  /// Called when a batch that this replica has proposed since its start has taken effect.
   ///
   /// @param results one for each of its commands, in order
   void onApplied(BatchId id, List<@Nullable R> results);
@@ -24,18 +24,19 @@ public interface ReplicaListener<R> {
   /// This replica has refused to append a batch to the log, so this attempt has no effect.
   void onRefused(BatchId id, Refusal why);
 
-  /// A barrier that was asked for has its read index.
+  /// Called when a requested read barrier has got its read index.
   void onReadReady(ReadId id, long index);
 
-  /// A barrier that was asked for gets no answer.
+  /// Called when a requested read barrier is lost, and will get no read index.
   void onReadLost(ReadId id);
 
   void onLeadership(Leadership now);
 
-  /// The replica is in another era now. Barriers that were asked for before get no answer.
+  /// Called when the replica has moved to another era. Read barriers that were requested before get
+  /// no answer.
   void onEra(Era era);
 
-  /// An event for the operator's log.
+  /// Reports an event about elections or leadership, for the operator's log.
   void onElectionEvent(ElectionEvent event);
 
   void onImage(ImageEvent event);

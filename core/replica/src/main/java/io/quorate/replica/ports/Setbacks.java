@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 
-/// The work of one replica that keeps failing or has to wait, with the last cause of each. The log
-/// and the node's status show it.
+/// Records which kinds of work of one replica keep failing or have to wait, with the last cause of
+/// each. The log and the node's status show these setbacks.
 public final class Setbacks {
   /// Work is reported after this many failures in a row. One or two failures are usual, as when
   /// another node restarts.
@@ -36,12 +36,13 @@ public final class Setbacks {
 
   private final Map<Work, Setback> present = new EnumMap<>(Work.class);
 
-  /// The pause after some failures in a row. It doubles with each, up to a limit.
+  /// Returns the pause before the next attempt after `failures` failures in a row. It doubles with
+  /// each failure, up to `longest`.
   public static long pauseAfter(int failures, long first, long longest) {
     return Math.min(first << Math.clamp(failures - 1, 0, 16), longest);
   }
 
-  /// An attempt has failed, and another one will follow.
+  /// Records that an attempt at some work has failed, and that another attempt will follow.
   ///
   /// @param peer the node whose name replaces [#PEER] in the cause
   /// @return the number of failures in a row
@@ -52,12 +53,14 @@ public final class Setbacks {
     return failures;
   }
 
-  /// No attempt can succeed for now. Unlike a failure, an obstacle is reported at once.
+  /// Records an obstacle, because of which no attempt at some work can succeed for now. Unlike a
+  /// failure, an obstacle is reported at once.
   public void onObstacle(Work work, String cause, long peer) {
     present.put(work, new Setback(0, true, cause, peer));
   }
 
-  /// A copy has found damage in the data of this replica.
+  /// Records that damaged data were found while this replica's state was being copied, with advice
+  /// for the operator.
   public void onDamage(String damage) {
     onObstacle(
         Work.COPY,
@@ -68,13 +71,13 @@ public final class Setbacks {
         0);
   }
 
-  /// The work has succeeded, or is no longer needed.
+  /// Clears the setback of some work, because the work has succeeded or is no longer needed.
   public void onEnd(Work work) {
     present.remove(work);
   }
 
-  /// A sentence for each notable setback. It has no figures, so that equal setbacks of several
-  /// groups or nodes can share a line.
+  /// Returns one sentence for each setback that should be reported. The sentences contain no
+  /// numbers, so that equal setbacks of several groups or nodes can share a line.
   public List<String> describe(LongFunction<String> names) {
     var lines = new ArrayList<String>();
     present.forEach((work, last) -> {

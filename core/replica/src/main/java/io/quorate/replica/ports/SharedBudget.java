@@ -14,18 +14,18 @@ public final class SharedBudget {
     this.total = total;
   }
 
-  /// A new part, which holds nothing yet.
+  /// Returns a new part of the budget for one group. It holds nothing yet.
   public Part part() {
     return new Part();
   }
 
-  /// What one of the groups holds.
+  /// The bytes of the shared budget that one group holds.
   public final class Part {
     private long own;
 
     private Part() {}
 
-    /// Whether the part may hold this much more.
+    /// Whether this group's part of the budget may grow by `more` bytes.
     public boolean fits(long more) {
       return own + more <= Math.max(total - held, total / 1_000);
     }
@@ -37,7 +37,7 @@ public final class SharedBudget {
       require(own >= 0, "a group holds %d bytes of a budget, after a change by %d", own, more);
     }
 
-    /// Replaces what the part holds.
+    /// Sets the number of bytes that this group's part of the budget holds.
     public void set(long now) {
       add(now - own);
     }

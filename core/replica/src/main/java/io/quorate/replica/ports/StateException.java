@@ -2,7 +2,8 @@ package io.quorate.replica.ports;
 
 import org.jspecify.annotations.Nullable;
 
-/// The storage of a state machine has failed, or contains data that cannot have been written there.
+/// Thrown when the storage of a state machine has failed, or contains data that cannot have been
+/// written there.
 public class StateException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

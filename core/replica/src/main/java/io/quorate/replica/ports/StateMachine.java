@@ -32,13 +32,16 @@ public interface StateMachine<R> extends AutoCloseable {
     }
   }
 
-  /// What a start finds of a state machine, before it opens it.
+  /// The stored form of a state machine, as a starting node finds it before it opens the state
+  /// machine.
   ///
-  /// @param database where the state belongs, for messages
+  /// @param database the name of the database that should hold the state, for error messages
   /// @param exists whether that database exists. If not, the state is empty
   /// @param origin see [StateMachine#origin]
   record Stored(String database, boolean exists, Durable state, long origin) {
-    /// @throws DamageException if the state did not begin with this snapshot
+    /// Checks that the stored state began with the snapshot `expected`.
+    ///
+    /// @throws DamageException if it did not
     public void requireOrigin(long expected) throws DamageException {
       if (origin != expected) {
         throw mismatch(
@@ -47,6 +50,8 @@ public interface StateMachine<R> extends AutoCloseable {
       }
     }
 
+    /// Returns the exception for a database that is missing or does not match.
+    ///
     /// @param what what is wrong with the database if it exists
     public DamageException mismatch(String what) {
       return new DamageException(
@@ -112,7 +117,7 @@ public interface StateMachine<R> extends AutoCloseable {
   void makeDurable(Runnable done);
 
   /// Takes an image of the state between two entries, at or after the last applied one, and passes
-  /// it on in the loop.
+  /// it to `taken` in the loop.
   void image(Consumer<Image> taken);
 
   /// Prepares a state machine beside this one, to be filled from another replica's image.
@@ -149,7 +154,7 @@ public interface StateMachine<R> extends AutoCloseable {
     void close();
   }
 
-  /// A state that is being filled. Used by one worker at a time.
+  /// A new state that is being filled from the pieces of an image. One worker at a time may use it.
   interface Installation {
     /// Adds the next piece. May take long, so never call it in the loop.
     ///

@@ -33,14 +33,16 @@ public final class WorkQueue implements Worker {
     }
   }
 
-  /// Begins a step, and runs tasks until the step has run its callback.
+  /// Starts an asynchronous operation, and runs the queued tasks until that operation has called
+  /// its callback.
   public void await(Consumer<Runnable> step) {
     var isDone = new boolean[1];
     step.accept(() -> isDone[0] = true);
     runUntil(() -> isDone[0]);
   }
 
-  /// Begins a step with a result, and runs tasks until the step has delivered that result.
+  /// Starts an asynchronous operation, runs the queued tasks until that operation has delivered its
+  /// result, and returns the result.
   public <T> T result(Consumer<Consumer<T>> step) {
     var results = new ArrayList<T>();
     step.accept(results::add);

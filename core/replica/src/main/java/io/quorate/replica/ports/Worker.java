@@ -15,8 +15,9 @@ public interface Worker {
     run(task, then);
   }
 
-  /// A long task calls this between its steps, while it holds no lock. A worker that is made for
-  /// such tasks then runs a step of each other task. Any other worker does nothing.
+  /// Yields to other tasks. A long task calls this between its steps, while it holds no lock. A
+  /// worker that is made for long tasks then runs a step of each other task, and any other worker
+  /// does nothing.
   ///
   /// @param heldBytes the most memory that the task has held so far
   default void endStep(long heldBytes) {}
