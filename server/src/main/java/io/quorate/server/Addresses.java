@@ -22,9 +22,9 @@ final class Addresses {
     return String.join(", ", endpoints.stream().map(Endpoint::url).toList());
   }
 
-  /// Sockets as URLs, such as `http://127.0.0.1:41327`.
+  /// Formats bound socket addresses as URLs, such as `http://127.0.0.1:41327`.
   ///
-  /// @param at the listen URLs, which have the schemes
+  /// @param at the listen URLs, which supply the schemes
   private static String urlsOf(List<? extends SocketAddress> sockets, List<Endpoint> at) {
     var urls = new LinkedHashSet<String>();
     for (var socket : sockets) {
@@ -47,7 +47,8 @@ final class Addresses {
     return String.join(", ", urls);
   }
 
-  /// The actual ports of a listener, if a configured one is 0.
+  /// Returns a message that names the actual ports of a listener, or nothing unless one of its
+  /// configured ports is 0.
   static Optional<String> chosenPorts(
       String flag, List<Endpoint> at, List<? extends SocketAddress> bound) {
     return at.stream().anyMatch(endpoint -> endpoint.port() == 0)
@@ -55,7 +56,9 @@ final class Addresses {
         : Optional.empty();
   }
 
-  /// @param listener what it serves: client, metrics …
+  /// Returns the exception for a listener whose addresses cannot be bound.
+  ///
+  /// @param listener what the listener serves, such as "client" or "metrics"
   static IOException cannotBind(String listener, List<Endpoint> at, Throwable why) {
     return new IOException(
         "cannot bind the %s listener %s: %s".formatted(listener, urls(at), reason(why)), why);

@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 /// many busy connections would submit tasks faster than they run. The node's heartbeats would then
 /// be late by seconds.
 final class BalancedLoop extends SingleThreadIoEventLoop {
-  /// The time for the tasks that other tasks submit. Netty's default is a second, for which one
-  /// client with many buffered requests would keep all others waiting.
+  /// The time limit for running the tasks that other tasks submit. Netty's default is a second, so
+  /// one client with many buffered requests would keep all other clients waiting that long.
   private static final long TASK_MILLIS = 2;
 
   BalancedLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {

@@ -21,7 +21,7 @@ import java.util.List;
 
 /// What a node must have exclusively before it starts: its data directory and its addresses.
 public final class Claim implements AutoCloseable {
-  // The type in the mode of a file.
+  // The bits of a Unix file mode that hold the type of the file.
   private static final int TYPE_BITS = 0xf000;
   private static final int SOCKET_TYPE = 0xc000;
 
@@ -31,6 +31,8 @@ public final class Claim implements AutoCloseable {
     this.directory = directory;
   }
 
+  /// Locks the node's data directory, and checks that its addresses are free.
+  ///
   /// @throws IOException if an address is not available; the message names it
   /// @throws DiskException if another process uses the data directory, or it is not usable
   /// @throws UsageException if the node has no data, and can neither begin nor join a cluster with
@@ -81,7 +83,8 @@ public final class Claim implements AutoCloseable {
     }
   }
 
-  /// Binds without listening, so that no client connects.
+  /// Checks that an address is free by binding it. The socket does not listen, so that no client
+  /// connects.
   static void requireFree(SocketAddress address) throws IOException {
     try (var socket = new Socket()) {
       socket.setReuseAddress(true);

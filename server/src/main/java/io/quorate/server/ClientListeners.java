@@ -89,8 +89,11 @@ final class ClientListeners {
     this.http1 = new DefaultChannelGroup(loops.group().next(), true);
   }
 
+  /// Opens the listeners for clients, health checks and metrics.
+  ///
   /// @param metrics writes all metrics in the Prometheus format
-  /// @param turnsAway whether etcd's clients should use other nodes at present; asked on any loop
+  /// @param turnsAway whether etcd's clients should use other nodes at present; may be called on
+  ///   any event loop
   /// @throws IOException if an address is not available; the message names it
   void open(
       Started started,
@@ -157,12 +160,17 @@ final class ClientListeners {
         Addresses.urls(config.zooKeeper().endpoints()));
   }
 
-  /// @param whitelist empty for the metrics listener, which etcd does not restrict either
+  /// Returns the rules for requests from browsers: the allowed origins and hosts.
+  ///
+  /// @param whitelist the allowed hosts; empty for the metrics listener, which etcd does not
+  ///   restrict either
   private BrowserRules browserRules(List<String> whitelist) {
     var advertised = config.urls().advertiseClient().stream().map(Endpoint::host).toList();
     return new BrowserRules(config.gateway().cors(), whitelist, advertised);
   }
 
+  /// Opens the gRPC port for clients.
+  ///
   /// @param http the pages for HTTP/1 clients on this port; null if they have a port of their own
   private void openGrpc(RpcServices services, @Nullable HttpPages http, BooleanSupplier turnsAway)
       throws IOException {
@@ -276,12 +284,13 @@ final class ClientListeners {
     }
   }
 
-  /// See [ClientPort#dismissClients].
+  /// Calls [ClientPort#dismissClients] on each open gRPC port.
   void dismissClients() {
     grpcPorts().forEach(ClientPort::dismissClients);
   }
 
-  /// See [ClientPort#shutDown].
+  /// Begins the shutdown of the HTTP/1 connections and of all client ports. See
+  /// [ClientPort#shutDown].
   void shutDown() {
     HttpHandler.stopAll(http1);
     direct().ifPresent(DirectPort::shutDown);
@@ -292,14 +301,14 @@ final class ClientListeners {
     grpcPorts().forEach(ClientPort::shutDown);
   }
 
-  /// See [ClientPort#cancelWaiting].
+  /// Calls [ClientPort#cancelWaiting] on the main gRPC port, if it is open.
   void cancelWaiting() {
     if (grpc != null) {
       grpc.cancelWaiting();
     }
   }
 
-  /// See [ClientPort#endCalls].
+  /// Calls [ClientPort#endCalls] on the main gRPC port, if it is open.
   void endCalls() {
     if (grpc != null) {
       grpc.endCalls();

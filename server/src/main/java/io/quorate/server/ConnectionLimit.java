@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /// But the node loop may be too busy for that, so the listeners also stop accepting at the limit.
 /// All event loops of client connections share this object.
 final class ConnectionLimit {
-  /// Descriptors for storage, journal, other nodes and the JVM itself.
+  /// The minimum number of file descriptors that are reserved for storage, journal, other nodes and
+  /// the JVM itself.
   private static final long MIN_RESERVED = 640;
 
   /// If the limit of open files is high, it is divided by this number to get the reserve. A store
@@ -44,6 +45,8 @@ final class ConnectionLimit {
   private long open;
   private boolean hasLogged;
 
+  /// Creates a limit for client connections.
+  ///
   /// @param limit maximum number of open connections
   /// @param onAccepted gets each new connection
   ConnectionLimit(long limit, Consumer<Channel> onAccepted) {

@@ -20,8 +20,8 @@ final class EtcdData {
         .findFirst();
   }
 
-  /// Whether a directory holds data of etcd. Its directory `member` has a database and a log, but
-  /// with `--wal-dir` the log is elsewhere.
+  /// Whether a directory holds data of etcd. etcd's directory `member` has a database and a log,
+  /// but with `--wal-dir` the log is elsewhere.
   private static boolean holdsData(Path directory) {
     return Files.exists(directory.resolve("snap").resolve("db"))
         || holdsLog(directory.resolve("wal"))
@@ -37,8 +37,8 @@ final class EtcdData {
     }
   }
 
-  /// Whether this is a directory `member` that cannot be read. Only the owner can read etcd's, and
-  /// this node may run as another user.
+  /// Whether the path is a directory named `member` that cannot be read. Only its owner can read
+  /// etcd's `member` directory, and this node may run as another user.
   private static boolean isClosedMember(Path directory) {
     return directory.endsWith("member")
         && Files.isDirectory(directory)

@@ -8,15 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Stops a node whose files were deleted or moved while it runs. It would go on acknowledging
-/// writes that its next start cannot find.
+/// Stops a node whose files were deleted or moved while it runs. Otherwise the node would go on
+/// acknowledging writes that its next start cannot find.
 final class FileCheck {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread thread;
 
-  /// @param findLost may block. If it throws, the node stops too
+  /// Creates the periodic check for lost files.
+  ///
+  /// @param findLost returns a file that was deleted or moved, if any. It may block. If it throws,
+  ///   the node stops too
   /// @param failed called if the node must stop
   FileCheck(String nodeName, Supplier<Optional<Path>> findLost, Consumer<Throwable> failed) {
     Runnable check =
@@ -45,8 +48,8 @@ final class FileCheck {
     thread.start();
   }
 
-  /// Stops the checks. It waits briefly for one that is under way, because a check keeps a storage
-  /// engine open.
+  /// Stops the checks. It waits briefly for a check that is under way, because a check keeps a
+  /// storage engine open.
   void stop() throws InterruptedException {
     ended.countDown();
     if (thread.isAlive() && !thread.equals(Thread.currentThread())) {

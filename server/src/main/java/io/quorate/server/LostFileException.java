@@ -7,6 +7,8 @@ import java.nio.file.Path;
 public final class LostFileException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  /// Creates the exception for a lost file, with advice on how to recover.
+  ///
   /// @param node the node's name
   public LostFileException(Path file, String node) {
     super(

@@ -77,7 +77,8 @@ final class NodeHealth implements Health {
     } else if (linearizable) {
       node.group().barrier(new BarrierCallback(result));
     } else {
-      result.onResult(null); // the store is open, because this process owns it
+      // A serializable read is always possible: the store is open, because this process owns it.
+      result.onResult(null);
     }
   }
 

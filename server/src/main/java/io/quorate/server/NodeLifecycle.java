@@ -33,9 +33,10 @@ import org.slf4j.LoggerFactory;
 
 /// One life of a node, that is, one run from the opening of its data directory to its [Shutdown].
 final class NodeLifecycle {
-  /// Learns what happens to the node. Called on the loop, so no method may block.
+  /// Receives the events of a node's lifecycle. The methods are called on the node loop, so none of
+  /// them may block.
   interface Listener {
-    /// The node serves clients.
+    /// Called when the node begins to serve clients.
     void onReady();
 
     /// The node has joined a cluster, and must restart to use the ids that it has stored.
@@ -58,7 +59,7 @@ final class NodeLifecycle {
   /// Counts down when the node is no longer [Node.Service#UNCONFIRMED].
   private final CountDownLatch confirmed = new CountDownLatch(1);
 
-  /// Read by the loops of client connections.
+  /// Whether the node serves clients. The event loops of client connections read this flag.
   private volatile boolean isServing;
 
   /// Starts the node and returns when it listens. See [Server#start] for the exceptions.
@@ -227,12 +228,14 @@ final class NodeLifecycle {
   }
 
   /// Opens the peer port, and gives the other voters time to report that this node's data are an
-  /// older copy. This comes before the client ports open, because such a node must serve nothing.
+  /// older copy. This happens before the client ports open, because a node with outdated data must
+  /// serve nothing.
   private void meetOtherNodes() throws IOException, InterruptedException {
     openPeerPort();
     // The loop starts only now, because the node's waits for other nodes begin with its first turn.
     parts.loop.submit(parts.loop::start);
-    // The wait has a limit, because a loop that has failed takes no turn and would never end it.
+    // The wait for confirmation by the other nodes has a time limit, because a loop that has failed
+    // takes no turn and would never end the wait.
     var _ = confirmed.await(2 * config.consensus().electionMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -338,7 +341,8 @@ final class NodeLifecycle {
             refusal == null ? "" : " (the handshake fails: %s)".formatted(refusal));
   }
 
-  /// See [Server#outOfService].
+  /// Returns the reason why the node is permanently out of service, or null. See
+  /// [Server#outOfService].
   @Nullable String outOfService() {
     return started.outOfService();
   }
@@ -372,7 +376,7 @@ final class NodeLifecycle {
         clients);
   }
 
-  /// See [Server#awaitTurnToStop].
+  /// Returns a latch that opens when the cluster can lose this node. See [Server#awaitTurnToStop].
   CountDownLatch requestTurnToStop() {
     var turn = new CountDownLatch(started.isInService() ? 1 : 0);
     started
@@ -382,12 +386,12 @@ final class NodeLifecycle {
     return turn;
   }
 
-  /// See [Server#stop]. Only the first call has an effect.
+  /// Shuts the node down as [Server#stop] describes. Only the first call has an effect.
   void end(boolean handsOver) throws InterruptedException {
     shutdown.run(started.isInService(), handsOver);
   }
 
-  /// See [Server#isSafe].
+  /// Whether all calls have ended and the journal is closed. See [Server#isSafe].
   boolean isSafe() {
     return shutdown.isSafe();
   }

@@ -18,25 +18,29 @@ import org.slf4j.LoggerFactory;
 /// Input from sockets is only queued. A turn handles it in a task of its own, after all ready
 /// sockets have been read. The sockets are read again between two turns.
 final class NodeLoop {
-  /// The work of a turn.
+  /// The work that the node does in each turn of its loop.
   interface Turns {
+    /// Runs one turn of the node.
+    ///
     /// @return whether another turn must follow as soon as the sockets have been read
     boolean turn();
 
     /// When the next turn is due without new input, in monotonic nanoseconds.
     long nextDeadline();
 
-    /// The loop was delayed so long that other nodes may miss heartbeats.
+    /// Called when the loop was delayed so long that other nodes may miss heartbeats.
     default void late() {}
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
   private static final long NEVER = Long.MAX_VALUE;
 
-  /// A longer delay is logged, because other nodes may soon consider this one dead.
+  /// The delay of the loop, in nanoseconds, above which a warning is logged, because other nodes
+  /// may soon consider this node dead.
   private static final long LATE = 300_000_000;
 
-  /// The timer is postponed at most this often.
+  /// The minimum interval, in nanoseconds, between two postponements of the timer that wakes the
+  /// loop.
   private static final long POSTPONE_INTERVAL = 20_000_000;
 
   private static final long MILLISECOND = 1_000_000;
@@ -53,6 +57,8 @@ final class NodeLoop {
   private long wakeAt = NEVER;
   private @Nullable ScheduledFuture<?> wake;
 
+  /// Creates the loop that runs the turns of a node.
+  ///
   /// @param failed called when the node must stop; then the process must end
   NodeLoop(SingleThreadEventLoop loop, Turns node, Consumer<Throwable> failed) {
     this.loop = loop;
@@ -113,7 +119,7 @@ final class NodeLoop {
     NextIteration.run(loop, () -> take(event));
   }
 
-  /// Asks a question on the loop and waits for the answer. Called outside the loop.
+  /// Runs a function on the node loop and waits for its result. Must be called outside the loop.
   ///
   /// An exception stops the node, and is thrown here too.
   <T> T ask(Supplier<T> question, long seconds) throws InterruptedException, TimeoutException {
@@ -208,7 +214,7 @@ final class NodeLoop {
     onInput();
   }
 
-  /// Ends the turns. Called on the loop.
+  /// Stops the node from taking further turns. Called on the loop.
   void stop() {
     stopped = true;
     if (wake != null) {

@@ -53,7 +53,8 @@ final class Parts {
   final Tls tls;
   final EventLoopGroup loops;
 
-  /// The same as [#loops] if the node loop also owns the connections of clients.
+  /// The event loops that own the connections of clients. They are the same as [#loops] if the node
+  /// loop owns these connections itself.
   final EventLoopGroup clientLoops;
 
   final NodeLoop loop;

@@ -22,7 +22,9 @@ final class PeerWarning {
   private final Optional<ServiceWiring> groups;
   private boolean isLogged;
 
-  /// @param groups empty if the node is out of service
+  /// Creates the warning about unverified peers.
+  ///
+  /// @param groups the services of the node's groups; empty if the node is out of service
   PeerWarning(ServerConfig config, Optional<ServiceWiring> groups) {
     this.arePeersVerified = config.verifiesPeers();
     this.groups = groups;

@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 final class ReaderThreads {
   private static final int MAX_LOOKUPS = 4;
 
-  /// Each long read may hold a large response in memory.
+  /// The maximum number of threads for long reads. It is low because each long read may hold a
+  /// large response in memory.
   private static final int MAX_SCANS = 2;
 
   private final List<DiskThread> threads = new ArrayList<>();
@@ -23,6 +24,8 @@ final class ReaderThreads {
   private final Consumer<Throwable> failed;
   private final Readers readers;
 
+  /// Creates the reader threads; their number depends on the number of cores.
+  ///
   /// @param loop runs the callbacks of tasks
   /// @param failed called if a task fails
   ReaderThreads(int cores, Executor loop, Consumer<Throwable> failed) {
@@ -58,7 +61,8 @@ final class ReaderThreads {
     return readers;
   }
 
-  /// Reports no more failures, because no result is needed from now on.
+  /// Stops reporting failures of the reader threads, because none of their results is needed from
+  /// now on.
   void abandon() {
     threads.forEach(DiskThread::abandon);
   }

@@ -46,7 +46,8 @@ public final class Server {
     }
     if (outOfService() == null) {
       // The node has started, so a later change of its TLS flags is the operator's own choice, and
-      // the marker of the restore can go. It does no harm if it cannot be deleted.
+      // the marker file by which a restore demands client certificates can be deleted. It does no
+      // harm if the deletion fails.
       var _ = config.dataDir().resolve(Restore.NEEDS_CERTIFICATES).toFile().delete();
     }
   }
@@ -70,7 +71,7 @@ public final class Server {
     return new Server(config, failed, Optional.of(control));
   }
 
-  /// What to do about a node whose files are damaged.
+  /// Returns the advice for an operator on what to do about a node whose files are damaged.
   public static String afterDamage(String name) {
     return "if the other nodes have a quorum, empty this node's data directory, start it again, and"
         + " run quorate member replace "

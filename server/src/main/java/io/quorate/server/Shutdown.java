@@ -42,7 +42,7 @@ final class Shutdown {
     this.electionMillis = electionMillis;
   }
 
-  /// See [Server#stop]. Only the first call has an effect.
+  /// Shuts the node down as [Server#stop] describes. Only the first call has an effect.
   ///
   /// @param isInService whether the node runs its groups
   /// @param handsOver whether it first passes its leaderships to other nodes
@@ -75,7 +75,7 @@ final class Shutdown {
     release();
   }
 
-  /// See [Server#isSafe].
+  /// Whether all calls have ended and the journal is closed. See [Server#isSafe].
   boolean isSafe() {
     return isSafe;
   }
@@ -119,7 +119,9 @@ final class Shutdown {
     }
   }
 
-  /// @return whether there is a leadership to wait for
+  /// Starts to hand over the leadership of each group that this node leads.
+  ///
+  /// @return whether any handover is under way
   private boolean transferAll() {
     parts.node.keepLeaders(LEADERS_STAY_MILLIS * MILLISECOND);
     boolean isUnderWay = false;
@@ -165,7 +167,8 @@ final class Shutdown {
     endWorkers();
     parts.storage.finish();
     if (atRest) {
-      // Also closes the engines whose last task ended too late for the store to close them.
+      // Closing all storage engines here also covers those whose last task ended too late for the
+      // store to close them.
       parts.engines.close();
     }
     parts.disk.close();

@@ -26,8 +26,9 @@ enum Sockets {
   EPOLL(EpollSocketChannel.class, EpollServerSocketChannel.class),
   NIO(NioSocketChannel.class, NioServerSocketChannel.class);
 
-  /// The iterations of an overloaded loop are long. If each accepted only one connection, a probe
-  /// would wait for many seconds behind a thousand new ones.
+  /// The maximum number of connections that a listener accepts in one iteration of its loop. The
+  /// iterations of an overloaded loop are long. If each accepted only one connection, a health
+  /// probe would wait for many seconds behind a thousand new connections.
   static final int ACCEPTS_PER_ITERATION = 32;
 
   private final Class<? extends Channel> clientType;

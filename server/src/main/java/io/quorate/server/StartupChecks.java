@@ -22,7 +22,8 @@ final class StartupChecks {
 
   private StartupChecks() {}
 
-  /// A node without data forms a new cluster with the members in its flags, or joins them.
+  /// Checks that the node can get into a cluster. A node without data forms a new cluster with the
+  /// members in its flags, or joins them.
   ///
   /// @throws UsageException if it can do neither, or if it would start empty beside etcd's data or
   ///   a backup

@@ -17,6 +17,8 @@ final class StopWait {
 
   private StopWait() {}
 
+  /// Waits until this node may stop, for at most `--stop-wait`.
+  ///
   /// @param turn counts down when it is this node's turn to stop
   /// @param hasEnded whether the node has ended for another reason, such as its removal
   static void await(ServerConfig config, CountDownLatch turn, BooleanSupplier hasEnded)
@@ -37,8 +39,9 @@ final class StopWait {
   /// cluster is deleted, as by `helm uninstall`, and the nodes that have stopped will then not
   /// return.
   ///
-  /// The name of this node must be gone too, because the others may only be restarting. It is
-  /// looked up with a final dot, so that the entry in a pod's `/etc/hosts` does not match.
+  /// The name of this node must be gone too, because the other nodes may only be restarting. This
+  /// node's name is looked up with a final dot, so that the entry in a pod's `/etc/hosts` does not
+  /// match.
   private static boolean haveAllLostTheirNames(ServerConfig config) {
     return config.cluster().nodes().entrySet().stream()
         .allMatch(node -> {

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Binds the addresses of an etcd on this host as soon as a cut-over has freed them, so that its
-/// clients need no new addresses. If the cut-over is undone, it releases them again.
+/// Binds the addresses of an etcd on this host as soon as a cut-over has freed them, so that etcd's
+/// clients need no new addresses. If the cut-over is undone, the addresses are released again.
 final class Takeovers {
   private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
-  /// The pause between two polls of the phase of the move.
+  /// The pause between two polls that ask which phase the migration from etcd has reached.
   private static final long ASK_MILLIS = 100;
 
   /// The pause between two attempts to bind. It is short, because writes wait meanwhile.
@@ -47,7 +47,7 @@ final class Takeovers {
 
   private static final long ANSWER_SECONDS = 10;
 
-  /// The URLs of each address, which has at most two schemes.
+  /// The URLs to take over, grouped by socket address. Each address has at most two schemes.
   private final Collection<List<Endpoint>> addresses;
 
   private final Map<List<Endpoint>, ClientPort> bound = new ConcurrentHashMap<>();
@@ -66,6 +66,9 @@ final class Takeovers {
     return List.copyOf(bound.values());
   }
 
+  /// Starts to follow the migration from etcd, so that each address is bound once the cut-over
+  /// frees it.
+  ///
   /// @param loop runs the calls of the service
   void start(TakeoverService service, Executor loop) {
     loop.execute(() -> service.report(this::states));
@@ -158,11 +161,13 @@ final class Takeovers {
         Thread.sleep(isDue && !bound.containsKey(urls) ? BIND_MILLIS : ASK_MILLIS);
       }
     } catch (InterruptedException | RejectedExecutionException e) {
-      // The node has stopped.
+      // The node has stopped, so this thread ends.
     }
   }
 
-  /// @return why the address could not be bound
+  /// Binds one of etcd's addresses and serves clients there, unless it is bound already.
+  ///
+  /// @return why the address could not be bound; empty on success
   private Optional<String> bind(List<Endpoint> urls) throws InterruptedException {
     if (bound.containsKey(urls)) {
       return Optional.empty();

@@ -8,10 +8,11 @@ import java.util.concurrent.TimeUnit;
 
 /// A worker with its own thread.
 final class ThreadWorker implements Worker {
-  /// The rest after a gentle task, as a multiple of its duration.
+  /// The pause after a low-priority task of [#runGently], as a multiple of the task's duration.
   private static final int REST = 4;
 
-  /// The worker counts as busy for this time after a task that is not gentle.
+  /// How long the worker counts as busy after a task of normal priority, that is, one not submitted
+  /// with [#runGently].
   private static final long BUSY_NANOS = 500_000_000L;
 
   private final DiskThread thread;
@@ -21,6 +22,8 @@ final class ThreadWorker implements Worker {
   private long busyAt = System.nanoTime() - BUSY_NANOS;
   private volatile long restEnd = System.nanoTime();
 
+  /// Creates a worker that runs its tasks on the given thread.
+  ///
   /// @param loop runs the callback of a task and then schedules a turn
   ThreadWorker(DiskThread thread, Executor loop) {
     this.thread = thread;

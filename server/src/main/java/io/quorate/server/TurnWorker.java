@@ -12,10 +12,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /// time. Each task has a thread of its own, which holds its state while it waits.
 ///
 /// Tasks that wait keep their memory. The task that holds the most memory may always continue, and
-/// the others only while they together hold less than a limit.
+/// the other tasks only while they together hold less than a limit.
 final class TurnWorker implements Worker {
-  /// A task counts as small if it holds less than the limit divided by this number. For a small
-  /// task, the limit is 50 % higher, so that large tasks cannot stop small ones.
+  /// A task counts as small if it holds less than the memory limit divided by this number. For a
+  /// small task, the limit is 50 % higher, so that large tasks cannot stop small ones.
   private static final int SMALL_PART = 16;
 
   private final DiskThread threads;
@@ -25,7 +25,9 @@ final class TurnWorker implements Worker {
   private final Condition taskEnded = turn.newCondition();
   private final Map<Thread, Long> held = new HashMap<>();
 
-  /// @param threads has a thread for each task
+  /// Creates a worker whose tasks take turns within a memory limit.
+  ///
+  /// @param threads provides a thread for each task
   /// @param loop runs the callbacks of tasks
   TurnWorker(DiskThread threads, Executor loop, long limitBytes) {
     this.threads = threads;
@@ -50,7 +52,7 @@ final class TurnWorker implements Worker {
   }
 
   @Override
-  @SuppressWarnings("LockNotBeforeTry") // `run` releases the turn
+  @SuppressWarnings("LockNotBeforeTry") // `run` releases the lock when the task ends.
   public void endStep(long heldBytes) {
     held.put(Thread.currentThread(), heldBytes);
     turn.unlock();

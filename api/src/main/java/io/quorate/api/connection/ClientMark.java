@@ -6,8 +6,8 @@ package io.quorate.api.connection;
 /// it their share of the calls. Quorate's client repeats a refused call elsewhere, and shows the
 /// reason, so it may connect.
 ///
-/// A proxy that reads HTTP/2 sends settings of its own. So the mark also shows that no such proxy
-/// is in between.
+/// A proxy that reads HTTP/2 sends settings of its own. So the HTTP/2 setting that identifies the
+/// client also shows that no such proxy is in between.
 public final class ClientMark {
   /// The client's value of HTTP/2's `SETTINGS_MAX_HEADER_LIST_SIZE`: "QR" in ASCII. The settings
   /// are all that a gRPC client sends before it counts a connection as ready.

@@ -5,11 +5,11 @@ import io.quorate.api.ResponseHeader;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Recognizes by the headers of responses that another cluster answers.
+/// Detects from the headers of responses that a different cluster is answering than before.
 ///
-/// The id is not enough, because the same token and URLs give the same ids of cluster and nodes. So
-/// a header also names the disks of some members. Within one cluster, a node id has only one disk.
-/// etcd names none.
+/// The cluster id is not enough, because the same token and URLs give the same cluster id and node
+/// ids. So a header also names the disks of some members. Within one cluster, a node id has only
+/// one disk. The headers of etcd name no disks.
 public final class ClusterIdentity {
   public enum Match {
     SAME,
@@ -31,7 +31,7 @@ public final class ClusterIdentity {
 
   private ByteString lastDisks = ByteString.EMPTY;
 
-  /// 0 until a node has answered.
+  /// The cluster id, or 0 until a node has answered.
   private long id;
 
   public long id() {
@@ -56,8 +56,9 @@ public final class ClusterIdentity {
     return verdict;
   }
 
-  /// One equal disk is enough for a match. Not all need be equal, because a node that has just
-  /// joined may still know a member by a disk that was wiped since.
+  /// Compares the members' disks that a header names with the known ones. One equal disk is enough
+  /// for a match. Not all need be equal, because a node that has just joined may still know a
+  /// member by a disk that was wiped since.
   private Match compare(Map<Integer, Integer> named) {
     if (disks.isEmpty() || named.entrySet().stream().anyMatch(disks.entrySet()::contains)) {
       return Match.SAME;

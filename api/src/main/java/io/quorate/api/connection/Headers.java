@@ -6,12 +6,13 @@ import java.util.List;
 public final class Headers {
   public static final String OWN_PREFIX = "quorate-";
 
-  // Requests
+  // The following keys are sent with requests.
 
-  /// The name of the group; absent for `default`.
+  /// The header that names the group of a call. It is absent for the group `default`.
   public static final String GROUP = "quorate-group";
 
-  /// `true` if the call is to fail at once while the node knows no leader.
+  /// The header that is set to `true` if the call should fail at once while the node knows no
+  /// leader.
   public static final String HAS_LEADER = "hasleader";
 
   /// gRPC's header with the time that the client waits for the answer, such as `500m`.
@@ -20,15 +21,15 @@ public final class Headers {
   /// The token of a login.
   public static final String TOKEN = "token";
 
-  /// The same, if [#TOKEN] is absent.
+  /// An alternative header for the token of a login, used if [#TOKEN] is absent.
   public static final String AUTHORIZATION = "authorization";
 
   /// The version of etcd's API that the client speaks.
   public static final String CLIENT_VERSION = "client-api-version";
 
   /// Identifies a write in a session: the session's id, the write's number, and the acknowledged
-  /// number if it is not 0, separated by slashes. They share one header, because a second one would
-  /// cost about 3% of the puts per second.
+  /// number if it is not 0, separated by slashes. These values share one header, because a second
+  /// one would cost about 3% of the puts per second.
   public static final String SESSION = "quorate-session";
 
   /// The consistency level of a read.
@@ -44,15 +45,16 @@ public final class Headers {
   public static final List<String> OWN_OF_REQUESTS =
       List.of(GROUP, SESSION, CONSISTENCY, MIN_REVISION, MAX_STALENESS);
 
-  // Responses
+  // The following keys are sent with responses.
 
   /// The age of the state that was read, in milliseconds.
   public static final String STALENESS = "quorate-staleness";
 
-  /// Present if the error of a write in a session is final.
+  /// The header that is present if the error of a write in a session is final.
   public static final String SETTLED = "quorate-settled";
 
-  /// Present if the answer to a write in a session was too long to be stored completely.
+  /// The header that is present if the answer to a write in a session was too long to be stored
+  /// completely.
   public static final String CUT = "quorate-cut";
 
   /// The name of the call's [io.quorate.api.errors.Failure], if its error is one of them.

@@ -22,12 +22,13 @@ public enum Code {
 
   private static final Code[] BY_NUMBER = values();
 
-  /// As in gRPC, a number without a code means [#UNKNOWN].
+  /// Returns the status code with the given number. As in gRPC, a number without a code means
+  /// [#UNKNOWN].
   public static Code of(int number) {
     return number >= 0 && number < BY_NUMBER.length ? BY_NUMBER[number] : UNKNOWN;
   }
 
-  @SuppressWarnings("EnumOrdinal") // gRPC fixes the order
+  @SuppressWarnings("EnumOrdinal") // gRPC's numbering fixes the order of the constants.
   public int number() {
     return ordinal();
   }

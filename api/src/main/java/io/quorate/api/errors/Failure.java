@@ -63,7 +63,8 @@ public enum Failure {
       "etcdserver: can only promote a learner member which is in sync with leader"),
   UNHEALTHY(Code.UNAVAILABLE, REFUSED, "etcdserver: unhealthy cluster"),
 
-  /// The code is `UNKNOWN`, because etcd sends that code for this error (etcd-C9).
+  /// A change of members was refused because too few members have started. The code is `UNKNOWN`,
+  /// because etcd sends that code for this error (etcd-C9).
   NOT_ENOUGH_STARTED(
       Code.UNKNOWN,
       REFUSED,
@@ -86,10 +87,10 @@ public enum Failure {
       REFUSED_FOR_NOW,
       "quorate: the cluster is not ready for changes of members and protocols yet: try again"),
 
-  /// The bytes are not a valid request. The text is our own, because in etcd gRPC rejects them
-  /// first.
+  /// The bytes are not a valid request. The error text is not one of etcd's, because in etcd gRPC
+  /// rejects such bytes first.
   MALFORMED_REQUEST(Code.INTERNAL, REFUSED, "etcdserver: malformed request"),
-  /// A command that this version does not know. The text is our own.
+  /// The command is unknown to this version. The error text is not one of etcd's.
   UNKNOWN_COMMAND(Code.UNIMPLEMENTED, "etcdserver: unknown command"),
   NO_SPACE(Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
   CORRUPT(Code.DATA_LOSS, "etcdserver: corrupt cluster"),
@@ -99,7 +100,8 @@ public enum Failure {
   SESSION_ENDED(Code.NOT_FOUND, FORGOTTEN, "quorate: the session has ended"),
   /// The request was not tried here, but may have taken effect in the session's own cluster.
   FOREIGN_SESSION(Code.NOT_FOUND, "quorate: the session belongs to another cluster"),
-  /// The session's group may have been deleted and created again.
+  /// The session belongs to a different group than the call. One possible cause is that the
+  /// session's group was deleted and created again.
   SESSION_OF_ANOTHER_GROUP(
       Code.NOT_FOUND,
       "quorate: the session belongs to another group: name that group in the metadata"
@@ -154,7 +156,7 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       "quorate: the cluster has %s groups: delete one that is not needed"
           .formatted(WriteLimits.MAX_GROUPS)),
-  /// The transaction never takes effect.
+  /// The transaction conflicts with a change or lock of another client, and will never take effect.
   TRANSACTION_CONFLICT(
       Code.ABORTED,
       "quorate: another client has changed or locked a key that the transaction has read or will"
@@ -203,7 +205,8 @@ public enum Failure {
       Code.UNKNOWN,
       REFUSED,
       "auth: authentication failed, password was given for no password user"),
-  /// In this case etcd reports success, and leaves the user without a password.
+  /// A user who was added without a password cannot be given one. In this case etcd reports
+  /// success, and leaves the user without a password.
   NO_PASSWORD_TO_CHANGE(
       Code.FAILED_PRECONDITION,
       "quorate: this user was added without a password, and cannot get one: add another user, or"
@@ -219,8 +222,8 @@ public enum Failure {
       "quorate: the ranges that this user may write take up more than 256 KiB, which is too much"
           + " for a request with a lease: grant prefixes instead"),
 
-  /// A node that meets this error authorizes the call again. Clients see it only if that happens
-  /// too often.
+  /// Users or roles have changed during the request. A node that meets this error authorizes the
+  /// call again. Clients see it only if that happens too often.
   POLICY_CHANGED(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,
@@ -339,7 +342,8 @@ public enum Failure {
       "quorate: the snapshot has ended, because the old data that it kept took too much disk space:"
           + " save it again"),
 
-  // etcd's locks and elections. They send all errors with the code `UNKNOWN` (etcd-L3).
+  // The following errors belong to etcd's lock and election services, which send all errors with
+  // the code `UNKNOWN` (etcd-L3).
 
   /// The caller's key was deleted while the caller waited for the lock.
   LOCK_KEY_DELETED(Code.UNKNOWN, REFUSED, "mutex: session is expired"),
@@ -352,16 +356,18 @@ public enum Failure {
 
   /// A request whose error has no name of its own, and that would fail again.
   INVALID_REQUEST(Code.INVALID_ARGUMENT, "quorate: the request is not valid"),
-  /// For example a session id or a read level that cannot be parsed.
+  /// The metadata of the call are not valid, for example because a session id or a read level
+  /// cannot be parsed.
   INVALID_METADATA(Code.INVALID_ARGUMENT, "quorate: the metadata of the call are not valid"),
   /// A valid request whose error has no name of its own. It may succeed once the cluster changes.
   WRONG_STATE(Code.FAILED_PRECONDITION, "quorate: the state of the cluster does not allow this"),
   NOT_SUPPORTED(Code.UNIMPLEMENTED, "quorate: this node does not support the request"),
   /// An administrative call has waited in vain for other nodes. It can be repeated.
   UNFINISHED(Code.UNAVAILABLE, "quorate: the change has not finished yet"),
-  /// Another change has ended an administrative call.
+  /// An administrative call was aborted because another change came first.
   OVERTAKEN(Code.ABORTED, "quorate: another change came first"),
-  /// The code differs from that of [#GROUP_NOT_FOUND], because the call's own group does exist.
+  /// A group that takes part in a transaction is missing. The code differs from that of
+  /// [#GROUP_NOT_FOUND], because the call's own group does exist.
   PARTICIPANT_NOT_FOUND(Code.FAILED_PRECONDITION, "quorate: a group of the transaction is missing"),
   TRANSACTION_NOT_FOUND(Code.NOT_FOUND, "quorate: the transaction is not prepared in any group"),
   REVISION_NOT_REACHED(Code.UNAVAILABLE, "quorate: this node has not reached the revision in time"),
@@ -374,13 +380,14 @@ public enum Failure {
       REFUSED_FOR_NOW,
       "quorate: watches take up too much memory on this node: cancel some, or use another node"),
   TOO_MANY_BACKUPS(Code.RESOURCE_EXHAUSTED, "quorate: this node is sending too many backups"),
-  /// The code is `UNAVAILABLE`, because etcd's Go client gives up a watch after
-  /// `RESOURCE_EXHAUSTED`.
+  /// The node has ended the call because it is short of memory. The code is `UNAVAILABLE`, because
+  /// etcd's Go client does not resume a watch after `RESOURCE_EXHAUSTED`.
   EVICTED(Code.UNAVAILABLE, "quorate: the node has ended this call, because it is short of memory"),
   REPLICA_DAMAGED(Code.DATA_LOSS, "quorate: the replica is damaged"),
   DEFRAGMENTATION_FAILED(Code.UNKNOWN, "quorate: the defragmentation has failed"),
 
-  // Calls without a result, for example for lack of a leader or after a timeout (etcd-14, 16, 17)
+  // The following errors end calls that got no result, for example for lack of a leader or after a
+  // timeout (etcd-14, 16, 17).
 
   NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
   NO_LEADER_IN_TIME(Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
@@ -390,7 +397,7 @@ public enum Failure {
   TIMED_OUT_DISCONNECTED(
       Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost"),
   STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped"),
-  /// The node appends the cause to this text.
+  /// The node is out of service. It appends the cause to the text of this error.
   OUT_OF_SERVICE(Code.UNAVAILABLE, REFUSED_FOR_NOW, "etcdserver: this node is out of service"),
   NO_REPLICA(
       Code.UNAVAILABLE,
@@ -398,7 +405,7 @@ public enum Failure {
       "etcdserver: this node is out of service: it has no replica of the group at present: use"
           + " another node"),
 
-  // Only etcd or gRPC sends these. Details may follow the text.
+  // Only etcd or gRPC sends the following errors. Details may follow their text.
 
   NOT_FOR_LEARNER(Code.UNAVAILABLE, REFUSED_FOR_NOW, "etcdserver: rpc not supported for learner"),
   UNKNOWN_METHOD(Code.UNIMPLEMENTED, "Method not found"),
@@ -420,7 +427,7 @@ public enum Failure {
 
   private final Code code;
 
-  /// Null if the consequence follows from the status code.
+  /// What a client can conclude from this failure, or null if that follows from the status code.
   private final @Nullable Consequence consequence;
 
   private final String text;
@@ -437,7 +444,8 @@ public enum Failure {
 
   /// Recognizes the error of a response; null if this version does not know it.
   ///
-  /// @param name the value of [Headers#ERROR]. etcd sends none, so its text decides
+  /// @param name the value of [Headers#ERROR]. etcd does not send that header, so its errors are
+  ///   recognized by their text
   public static @Nullable Failure of(@Nullable String name, String text) {
     return name == null ? withText(text) : BY_NAME.get(name);
   }
@@ -459,6 +467,8 @@ public enum Failure {
     return code;
   }
 
+  /// Returns what a client can conclude from this failure about its write.
+  ///
   /// @param sent the code of the response. etcd's locks and elections send all errors as `UNKNOWN`
   public Consequence consequence(Code sent) {
     return consequence == null ? Consequence.of(sent) : consequence;

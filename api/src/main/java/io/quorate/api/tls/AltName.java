@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 
 /// A subject alternative name, or the base of a name constraint (RFC 5280, section 4.2.1.6).
 ///
-/// The JDK's list is not used, because it is empty if the JDK dislikes one of the names.
+/// The JDK's list of these names is not used, because it is empty if the JDK rejects one of the
+/// names.
 record AltName(Der element) {
   static final String EXTENSION = "2.5.29.17";
 
@@ -30,7 +31,7 @@ record AltName(Der element) {
     return Der.extension(certificate, EXTENSION).stream().map(AltName::new).toList();
   }
 
-  /// A host name in lower case, and without a final dot.
+  /// Returns a host name in lower case and without a final dot.
   static String canonical(String host) {
     return host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
   }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/// The trusted certificates, and the search for paths that lead to them. Safe for threads.
+/// The trusted certificates, and the search for certificate paths that lead to them. Thread-safe.
 public final class Authorities {
   /// Limits the search for paths, because an attacker could send certificates that all name each
   /// other as issuers.
@@ -32,7 +32,9 @@ public final class Authorities {
   /// and this cache makes that cheap.
   private final Set<Link> verified = ConcurrentHashMap.newKeySet();
 
-  /// @param trusted empty for the CAs of the JDK
+  /// Creates the set of trusted certificate authorities.
+  ///
+  /// @param trusted the trusted certificates; empty to trust the CAs of the JDK
   /// @param advice what to do about a certificate from another CA
   public Authorities(List<X509Certificate> trusted, String advice) throws GeneralSecurityException {
     this.trusted = trusted.isEmpty() ? ofJdk() : List.copyOf(trusted);
@@ -52,7 +54,7 @@ public final class Authorities {
   /// The paths with correct signatures from the first certificate to a trusted one, shortest first.
   ///
   /// @param sent the certificates of the other end: its own, and then others in any order
-  /// @throws Refusal if there is none
+  /// @throws Refusal if there is no such path
   List<List<X509Certificate>> paths(List<X509Certificate> sent) throws Refusal {
     var own = sent.get(0);
     if (trusted.contains(own)) {
@@ -79,7 +81,8 @@ public final class Authorities {
     return paths;
   }
 
-  /// The trusted certificates that have signed this trusted one. A root has none.
+  /// Returns the trusted certificates that have signed the given trusted certificate. A root
+  /// certificate has no such issuers.
   List<X509Certificate> issuersOf(X509Certificate certificate) {
     if (certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
       return List.of();
@@ -90,7 +93,8 @@ public final class Authorities {
         .toList();
   }
 
-  /// The path, continued by each candidate that has the name of the next issuer.
+  /// Returns the extensions of a certificate path by one step: one for each candidate whose subject
+  /// is the issuer of the path's last certificate.
   private static Stream<List<X509Certificate>> extensions(
       List<X509Certificate> path, List<X509Certificate> candidates) {
     var issuer = path.get(path.size() - 1).getIssuerX500Principal();

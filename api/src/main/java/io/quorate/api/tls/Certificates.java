@@ -34,8 +34,8 @@ public final class Certificates {
     }
   }
 
-  /// The common name of a certificate; null if it has none. Of several, the last one counts, as in
-  /// etcd.
+  /// The common name of a certificate; null if it has none. If it has several, the last one counts,
+  /// as in etcd.
   public static @Nullable String commonName(X509Certificate certificate) {
     try {
       var subject = new LdapName(certificate.getSubjectX500Principal().getName());
@@ -72,14 +72,15 @@ public final class Certificates {
     }
   }
 
-  /// Whether the key usage forbids signatures. BoringSSL refuses such a certificate of the other
-  /// end. etcd and the JDK's engine accept it.
+  /// Whether a certificate's key usage forbids signatures. BoringSSL refuses such a certificate
+  /// from the other end of a connection. etcd and the JDK's engine accept it.
   public static boolean lacksDigitalSignature(X509Certificate certificate) {
     var usage = certificate.getKeyUsage();
     return usage != null && !usage[DIGITAL_SIGNATURE];
   }
 
-  /// Says why a certificate is not valid at this time, if so.
+  /// Returns the reason why a certificate is not valid at this time, or nothing if its dates are
+  /// valid.
   public static Optional<String> outdated(X509Certificate certificate) {
     var now = Instant.now();
     var start = certificate.getNotBefore().toInstant();
@@ -116,7 +117,7 @@ public final class Certificates {
         + missingName(failure).orElse("a certificate that is malformed: " + printable(failure));
   }
 
-  /// A certificate in a message, such as `the certificate "CN=n1"`.
+  /// Describes a certificate for use in a message, such as `the certificate "CN=n1"`.
   public static String describe(X509Certificate certificate) {
     return "the certificate \"%s\"".formatted(printable(certificate.getSubjectX500Principal()));
   }

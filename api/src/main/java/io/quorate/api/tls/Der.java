@@ -28,7 +28,7 @@ final class Der {
     this.content = content;
   }
 
-  /// The first element in these bytes.
+  /// Parses the first DER element in the given bytes.
   static Der read(byte[] encoded) {
     return new Der(SEQUENCE, encoded).first();
   }
@@ -56,7 +56,8 @@ final class Der {
     return out.toByteArray();
   }
 
-  /// The tag without its class. It tells the alternatives of a choice apart.
+  /// Returns the element's tag without its class bits. This number tells the alternatives of an
+  /// ASN.1 choice apart.
   int number() {
     return tag & NUMBER;
   }
@@ -71,7 +72,7 @@ final class Der {
     return parts.get(0);
   }
 
-  /// The elements that this one consists of.
+  /// Returns the child elements that this DER element consists of.
   List<Der> parts() {
     var parts = new ArrayList<Der>();
     int at = 0;

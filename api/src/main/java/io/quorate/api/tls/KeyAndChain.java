@@ -18,7 +18,8 @@ public record KeyAndChain(PrivateKey key, List<X509Certificate> chain) {
   private static final byte[] SAMPLE = {1, 2, 3};
   private static final int P384_BITS = 384;
 
-  /// Reads both files, which may be the same. The certificates may be in any order.
+  /// Reads a private key and its certificates from two files, which may be the same file. The
+  /// certificates may be in any order.
   ///
   /// @throws TlsFileException if a file is not usable, or the key belongs to another certificate
   public static KeyAndChain of(TlsFile certificates, TlsFile key) {

@@ -31,7 +31,7 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded) {
         .toList();
   }
 
-  /// Whether all limits are of a type that this class checks.
+  /// Whether all name constraints are of a type that this class checks.
   boolean areUnderstood() {
     return Stream.concat(permitted.stream(), excluded.stream())
         .allMatch(base -> TYPES.contains(base.type()));
@@ -70,6 +70,8 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded) {
     };
   }
 
+  /// Whether an IP address lies in a network.
+  ///
   /// @param network an address, followed by its mask
   private static boolean isInNetwork(byte[] network, byte[] address) {
     boolean isInside = network.length == 2 * address.length;
@@ -79,7 +81,8 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded) {
     return isInside;
   }
 
-  /// A base with a leading dot contains only subdomains. An empty one contains all hosts.
+  /// Whether a host lies in the domain of a name constraint. A base with a leading dot contains
+  /// only subdomains. An empty base contains all hosts.
   private static boolean isInDomain(AltName base, String host) {
     var domain = AltName.canonical(base.toString());
     var name = AltName.canonical(host);
@@ -96,7 +99,8 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded) {
         : isInDomain(base, mailbox.substring(host));
   }
 
-  /// Empty if the URI has no host name. Limits cannot be applied to it then.
+  /// Returns the host name of a URI, or nothing if it has none. In that case, name constraints
+  /// cannot be applied to the URI.
   private static Optional<String> hostOfUri(AltName uri) {
     var parts = HOST_OF_URI.matcher(uri.toString());
     return parts.matches() && AltName.addressOf(parts.group(1)).isEmpty()

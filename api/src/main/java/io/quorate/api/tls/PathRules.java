@@ -30,15 +30,15 @@ final class PathRules {
   private static final String ANY_USAGE = "2.5.29.37.0";
   private static final String POLICY_CONSTRAINTS = "2.5.29.36";
 
-  /// The extensions that may be critical.
+  /// The certificate extensions that may be marked as critical.
   private static final Set<String> UNDERSTOOD =
       Set.of(
-          "2.5.29.15", // key usage
-          "2.5.29.19", // basic constraints
-          "2.5.29.31", // distribution points of revocation lists
-          "2.5.29.32", // policies
-          "2.5.29.33", // policy mappings
-          "2.5.29.54", // inhibit anyPolicy
+          "2.5.29.15", // the key usage extension
+          "2.5.29.19", // the basic constraints extension
+          "2.5.29.31", // the extension for distribution points of revocation lists
+          "2.5.29.32", // the certificate policies extension
+          "2.5.29.33", // the policy mappings extension
+          "2.5.29.54", // the "inhibit anyPolicy" extension
           POLICY_CONSTRAINTS,
           EXTENDED_KEY_USAGE,
           AltName.EXTENSION,
@@ -51,6 +51,8 @@ final class PathRules {
 
   private PathRules() {}
 
+  /// Checks a certificate path against all rules.
+  ///
   /// @param path a certificate, followed by its issuers; the last one is trusted
   static void check(List<X509Certificate> path, Purpose purpose) throws Refusal {
     for (int i = 0; i < path.size(); i++) {
@@ -65,7 +67,7 @@ final class PathRules {
     checkPolicies(path);
   }
 
-  /// The rules that need no other certificate.
+  /// Checks a single certificate against the rules that need no other certificate.
   static void checkAlone(X509Certificate certificate) throws Refusal {
     var outdated = Certificates.outdated(certificate);
     if (outdated.isPresent()) {
@@ -137,10 +139,13 @@ final class PathRules {
     }
   }
 
+  /// Checks that a CA was allowed to issue the certificates below it in a path.
+  ///
   /// @param below the certificates that depend on this issuer
   private static void checkIssuer(
       X509Certificate ca, List<X509Certificate> below, boolean isTrusted) throws Refusal {
-    // Version 1 has no extensions, so only the file of CAs can make it a CA.
+    // A version 1 certificate has no extensions, so it counts as a CA only if it is in the file of
+    // trusted CAs.
     int mostCas = isTrusted && ca.getVersion() < 3 ? Integer.MAX_VALUE : ca.getBasicConstraints();
     var usage = ca.getKeyUsage();
     var signed = describe(below.get(below.size() - 1));

@@ -15,15 +15,16 @@ record PemBlock(String label, String body) {
   private static final Pattern BOUNDARY =
       Pattern.compile("-----(BEGIN|END) ([A-Z0-9 ]{1,40})-----");
 
-  /// White space, and line ends that were escaped for JSON or an environment variable.
+  /// Matches white space, and line ends that were escaped for JSON or an environment variable.
   private static final Pattern SPACE = Pattern.compile("[\\s\\xa0\\xc2]|\\\\[nr]");
 
   /// The blocks of a file. Text around them is ignored.
   ///
-  /// @param name of the file, for the message
+  /// @param name the name of the file, for error messages
   /// @throws TlsFileException if a block lacks a boundary
   static List<PemBlock> allOf(String name, byte[] content) {
-    // The blocks are ASCII, so dropping the zeros also reads UTF-16, which PowerShell writes.
+    // The blocks are ASCII, so dropping the zero bytes also decodes UTF-16, which PowerShell
+    // writes.
     var text = new String(content, ISO_8859_1).replace("\0", "");
     var blocks = new ArrayList<PemBlock>();
     var boundary = BOUNDARY.matcher(text);
@@ -53,6 +54,8 @@ record PemBlock(String label, String body) {
     return label.startsWith("ENCRYPTED") || body.contains("4,ENCRYPTED");
   }
 
+  /// Decodes the Base64 body of the block.
+  ///
   /// @throws IllegalArgumentException if the body is not Base64
   byte[] decode() {
     return Base64.getDecoder().decode(SPACE.matcher(body).replaceAll(""));

@@ -16,7 +16,7 @@ final class Pkcs8 {
 
   private Pkcs8() {}
 
-  /// Wraps a key in PKCS#1 or SEC1.
+  /// Converts a private key from PKCS#1 or SEC1 to PKCS#8 by wrapping it.
   ///
   /// @param partner a public key of the same algorithm and curve
   static byte[] wrap(byte[] key, PublicKey partner) {
@@ -24,14 +24,15 @@ final class Pkcs8 {
     return Der.encode(Der.SEQUENCE, VERSION, algorithm, Der.encode(Der.OCTET_STRING, key));
   }
 
-  /// Empty if the key is damaged, or if TLS has no use for its algorithm.
+  /// Decodes a private key in PKCS#8. Returns nothing if the key is damaged, or if TLS has no use
+  /// for its algorithm.
   static Optional<PrivateKey> decode(byte[] encoded) {
     for (var algorithm : ALGORITHMS) {
       try {
         var spec = new PKCS8EncodedKeySpec(encoded);
         return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(spec));
       } catch (GeneralSecurityException | RuntimeException e) {
-        // The next algorithm may fit.
+        // The key could not be decoded with this algorithm, but the next algorithm may fit.
       }
     }
     return Optional.empty();

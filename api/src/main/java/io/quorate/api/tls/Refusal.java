@@ -3,7 +3,8 @@ package io.quorate.api.tls;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 
-/// A certificate is not accepted. The message names it and the cause, and fits one line of a log.
+/// Thrown if a certificate is not accepted. The message names the certificate and the cause, and
+/// fits one line of a log.
 public sealed class Refusal extends CertificateException {
   private static final long serialVersionUID = 1;
 

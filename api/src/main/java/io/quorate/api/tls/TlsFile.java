@@ -38,6 +38,8 @@ public final class TlsFile {
     this.content = content;
   }
 
+  /// Reads a file of certificates, keys or revocation lists from disk.
+  ///
   /// @throws TlsFileException if the file cannot be read
   public static TlsFile read(Path path) {
     String why;
@@ -57,7 +59,9 @@ public final class TlsFile {
     throw new TlsFileException("cannot read %s: %s".formatted(path, why));
   }
 
-  /// @param name what messages call the content
+  /// Wraps content that is already in memory.
+  ///
+  /// @param name the name under which the content appears in messages
   public static TlsFile of(String name, byte[] content) {
     return new TlsFile(name, content.clone());
   }
@@ -70,7 +74,7 @@ public final class TlsFile {
         (factory, in) -> (X509Certificate) factory.generateCertificate(in));
   }
 
-  /// The revocation lists; at least one.
+  /// Returns the revocation lists in the file; there is at least one.
   public List<X509CRL> revocationLists() {
     return decodeAll(
         "revocation list", List.of("X509 CRL"), (factory, in) -> (X509CRL) factory.generateCRL(in));
@@ -80,7 +84,7 @@ public final class TlsFile {
   ///
   /// @param partner the public key of the certificate, which supplies the algorithm and curve for
   ///   the first two forms
-  /// @return empty if the key is of another algorithm than the partner
+  /// @return empty if the key's algorithm differs from that of `partner`
   Optional<PrivateKey> privateKey(PublicKey partner) {
     var blocks = PemBlock.allOf(name, content);
     if (blocks.isEmpty() && isDer()) {

@@ -27,7 +27,7 @@ public final class Verifier extends X509ExtendedTrustManager {
   /// The conditions under which an accepted certificate stays accepted.
   ///
   /// @param certificates the acceptance ends if one of these is revoked
-  /// @param end when the first certificate of the path expires
+  /// @param end the earliest time at which a certificate of the path expires
   public record Acceptance(Set<X509Certificate> certificates, Instant end) {}
 
   private final Authorities authorities;
@@ -40,6 +40,8 @@ public final class Verifier extends X509ExtendedTrustManager {
     this(authorities, List.of(), List.of(), List.of());
   }
 
+  /// Creates a verifier that can also check revocation lists and restrict the accepted names.
+  ///
   /// @param allowedNames a certificate must have one of these common names; empty to allow any
   /// @param allowedHosts a certificate must be valid for one of these hosts; empty to allow any
   public Verifier(
@@ -53,8 +55,10 @@ public final class Verifier extends X509ExtendedTrustManager {
     this.allowedHosts = allowedHosts;
   }
 
+  /// Verifies the certificates that the other end of a connection has sent.
+  ///
   /// @param sent the certificates of the other end, its own first; at least one
-  /// @param engine tells which end this is, and the host that it has dialed
+  /// @param engine shows whether this end is the client or the server, and which host it has dialed
   public Acceptance verify(List<X509Certificate> sent, SSLEngine engine) throws Refusal {
     boolean hasDialed = engine.getUseClientMode();
     try {
@@ -102,7 +106,8 @@ public final class Verifier extends X509ExtendedTrustManager {
     return new Acceptance(all, end.orElseThrow());
   }
 
-  /// Names the first of these certificates that is revoked, if any.
+  /// Returns a message that names the first revoked certificate among the given ones, or nothing if
+  /// none is revoked.
   public Optional<String> revocation(Collection<X509Certificate> certificates) {
     return certificates.stream()
         .filter(this::isRevoked)
@@ -158,7 +163,8 @@ public final class Verifier extends X509ExtendedTrustManager {
     return authorities.trusted().toArray(X509Certificate[]::new);
   }
 
-  // Netty calls only the methods with an engine.
+  // The overloads below always fail, because Netty calls only the overloads that take an
+  // `SSLEngine`.
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {

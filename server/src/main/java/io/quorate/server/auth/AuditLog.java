@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Appends one line of JSON per call to a file, on a thread of its own. A slow or full disk never
-/// holds up the node: lines are dropped then, and a later line has their number.
+/// holds up the node: lines are dropped then, and a later line records how many were dropped.
 ///
 /// The file is opened for each batch, so a rotation only has to rename it.
 final class AuditLog implements Consumer<AuditRecord> {
@@ -45,6 +45,8 @@ final class AuditLog implements Consumer<AuditRecord> {
       Thread.ofPlatform().name("quorate-audit").daemon().unstarted(this::run);
   private boolean isFailing;
 
+  /// Creates the audit log, and checks that its file can be written.
+  ///
   /// @throws UsageException if the file cannot be written
   AuditLog(Path file) {
     this.file = file;
@@ -86,7 +88,8 @@ final class AuditLog implements Consumer<AuditRecord> {
     }
   }
 
-  /// Truncates a string, because clients choose these strings and could make them very long.
+  /// Truncates a string of an audit record, because clients choose these strings and could make
+  /// them very long.
   private static String cut(String text) {
     return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…";
   }

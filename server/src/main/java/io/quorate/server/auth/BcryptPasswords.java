@@ -6,10 +6,11 @@ import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import io.quorate.services.auth.AuthPorts;
 import java.nio.charset.StandardCharsets;
 
-/// Password hashes in etcd's format, so that its users keep their passwords.
+/// Hashes passwords with bcrypt in etcd's format, so that users who come from etcd keep their
+/// passwords.
 public record BcryptPasswords(int cost) implements AuthPorts.Passwords {
   /// The highest bcrypt cost that every node accepts in a tenant's hash. A node that is configured
-  /// with a higher cost accepts up to that.
+  /// with a higher cost accepts hashes up to its own cost.
   private static final int USUAL_COST = 12;
 
   @Override
@@ -18,7 +19,8 @@ public record BcryptPasswords(int cost) implements AuthPorts.Passwords {
       return BCrypt.Version.VERSION_2A.parser.parse(hash.getBytes(StandardCharsets.UTF_8)).cost
           > Math.max(USUAL_COST, cost);
     } catch (IllegalBCryptFormatException | IllegalArgumentException e) {
-      return false; // no password matches it, and the check ends at once
+      // A malformed hash is not too costly: no password matches it, and the check ends at once.
+      return false;
     }
   }
 
@@ -30,7 +32,7 @@ public record BcryptPasswords(int cost) implements AuthPorts.Passwords {
     return new String(hash, StandardCharsets.UTF_8);
   }
 
-  /// As in etcd, only the first 72 bytes of the password count.
+  /// Whether a password matches a hash. As in etcd, only the first 72 bytes of the password count.
   @Override
   public boolean matches(String password, String hash) {
     var verifier =
@@ -40,7 +42,8 @@ public record BcryptPasswords(int cost) implements AuthPorts.Passwords {
               password.getBytes(StandardCharsets.UTF_8), hash.getBytes(StandardCharsets.UTF_8))
           .verified;
     } catch (IllegalArgumentException e) {
-      return false; // an administrator has set something that is not a hash
+      // An administrator has stored something that is not a hash, so no password matches.
+      return false;
     }
   }
 }

@@ -13,8 +13,8 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.util.Set;
 
-/// Signs and verifies tokens with the JDK's Ed25519. The signer of Nimbus would need another
-/// library.
+/// Signs and verifies tokens with the JDK's Ed25519. The signer of the Nimbus JOSE library would
+/// need a further dependency.
 final class Ed25519Signatures {
   private static final String ALGORITHM = "Ed25519";
 

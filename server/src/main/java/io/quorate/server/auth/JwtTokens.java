@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// JSON Web Tokens with etcd's claims: `username`, `revision` and `exp` (etcd-A4).
 ///
 /// If an issuer and an audience are set, each token must have them, and may then lack `revision`.
-/// Without them, any token that a shared key has signed for another purpose would be a login.
+/// Without them, any token that a shared key has signed for another purpose would be accepted as a
+/// login.
 final class JwtTokens implements AuthPorts.SignedTokens {
   private static final List<String> METHODS =
       List.of(
@@ -35,7 +36,8 @@ final class JwtTokens implements AuthPorts.SignedTokens {
       List.of("sign-method", "priv-key", "pub-key", "ttl", "issuer", "audience", "user-claim");
   private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
 
-  /// A verification takes up to half a millisecond, so its result is kept for this many tokens.
+  /// The maximum number of tokens whose verification result is cached. The cache exists because a
+  /// verification takes up to half a millisecond.
   private static final int MAX_VERIFIED = 4_096;
 
   private record Verified(AuthPorts.Claims claims, long fromMillis) {}
@@ -53,8 +55,10 @@ final class JwtTokens implements AuthPorts.SignedTokens {
   /// map.
   private final LinkedHashMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
 
+  /// Sets up signed tokens from the options of `--auth-token`.
+  ///
   /// @param options the options of `--auth-token`, by name
-  /// @throws UsageException if they or their files are not valid
+  /// @throws UsageException if the options or their key files are not valid
   JwtTokens(Map<String, String> options) {
     for (var name : options.keySet()) {
       if (!OPTIONS.contains(name)) {
@@ -95,7 +99,7 @@ final class JwtTokens implements AuthPorts.SignedTokens {
         return ttl;
       }
     } catch (IllegalArgumentException e) {
-      // Reported below.
+      // The malformed `ttl` is reported by the exception below.
     }
     throw new UsageException(
         "--auth-token: ttl must be a time of at least 1s, such as 10m, not \"%s\"".formatted(text));
@@ -134,7 +138,9 @@ final class JwtTokens implements AuthPorts.SignedTokens {
             .issuer(issuer)
             .audience(audience)
             .jwtID(
-                UUID.randomUUID().toString()) // so that a logout ends no other login of that second
+                // The random id makes each token unique, so that a logout ends no other login from
+                // the same second.
+                UUID.randomUUID().toString())
             .claim(userClaim, user)
             .claim("revision", revision)
             .claim("exp", nowMillis / 1_000 + ttl.toSeconds());
@@ -189,7 +195,7 @@ final class JwtTokens implements AuthPorts.SignedTokens {
               until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli()),
           from == null ? Long.MIN_VALUE : from.toInstant().toEpochMilli());
     } catch (ParseException | JOSEException | RuntimeException e) {
-      return null; // a client's token must not stop the node, whatever the library throws
+      return null; // A client's token must not stop the node, whatever the JWT library throws.
     }
   }
 }

@@ -23,6 +23,8 @@ public final class ServerAuth {
     this.audit = config.auditLog().map(AuditLog::new).orElse(null);
   }
 
+  /// Parses `--auth-token`. Returns the JWT implementation, or null for simple tokens.
+  ///
   /// @param flag `simple`, or `jwt` with options such as `,ttl=10m`
   private static @Nullable JwtTokens signedTokens(String flag) {
     var parts = List.of(flag.split(",", -1));

@@ -3,7 +3,7 @@ package io.quorate.server.config;
 import java.time.Duration;
 import java.util.Locale;
 
-/// The automatic compaction (etcd-F13).
+/// The setting for automatic compaction (etcd-F13).
 public sealed interface AutoCompaction {
   /// No automatic compaction.
   record Off() implements AutoCompaction {}
@@ -18,7 +18,7 @@ public sealed interface AutoCompaction {
   /// @param retention number of revisions to keep, at least 1
   record Revisions(long retention) implements AutoCompaction {}
 
-  /// The unit of the retention.
+  /// Whether the retention of automatic compaction is a duration or a number of revisions.
   enum Mode {
     PERIODIC,
     REVISION;
@@ -33,6 +33,8 @@ public sealed interface AutoCompaction {
     }
   }
 
+  /// Parses `--auto-compaction-retention` for the given mode.
+  ///
   /// @throws UsageException if the retention does not fit the mode
   static AutoCompaction parse(Mode mode, String retention) {
     return switch (mode) {
@@ -49,13 +51,13 @@ public sealed interface AutoCompaction {
 
   private static Duration time(String text) {
     try {
-      // A number alone means hours.
+      // A retention that is a number without a unit means hours.
       var time = GoDuration.parse(text.matches("\\d+") ? text + "h" : text);
       if (!time.isNegative()) {
         return time;
       }
     } catch (IllegalArgumentException e) {
-      // Reported below.
+      // The malformed duration is reported by the exception below.
     }
     throw invalid("a duration such as 30m, or a number of hours", text);
   }
@@ -67,7 +69,7 @@ public sealed interface AutoCompaction {
         return revisions;
       }
     } catch (NumberFormatException e) {
-      // Reported below.
+      // The malformed number is reported by the exception below.
     }
     throw invalid("a number of revisions with --auto-compaction-mode=revision", text);
   }

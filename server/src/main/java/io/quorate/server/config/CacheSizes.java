@@ -10,7 +10,7 @@ import java.lang.management.ManagementFactory;
 /// @param versions the live versions of the keys in the large groups; at first in `default`
 /// @param values the frequently read values of those groups
 /// @param otherGroups the versions and values of all other groups together
-/// @param pointers the places of large values in their files, for all groups
+/// @param pointers the locations of large values in their files, for all groups
 public record CacheSizes(
     long storage, long versions, long values, long otherGroups, long pointers) {
   private static final long MIB = 1 << 20;
@@ -19,8 +19,8 @@ public record CacheSizes(
   private static final long MIN_DEFAULT = 96 * MIB;
   private static final long MAX_DEFAULT = 2048 * MIB;
 
-  /// The default is this fraction of the maximum heap. The JVM sets that to a quarter of the
-  /// machine's or the container's memory.
+  /// The default cache budget is the maximum heap size divided by this number. The JVM sets the
+  /// maximum heap size to a quarter of the machine's or the container's memory.
   private static final int DEFAULT_PART = 16;
 
   /// The type of `--cache-size`. The value 0 stands for `auto`.
@@ -28,6 +28,8 @@ public record CacheSizes(
       new FlagType<>("BYTES", FlagType.Notation.NUMBER, CacheSizes::budget)
           .or(text -> text.strip().matches("(?i)auto|0"), 0L);
 
+  /// Computes the cache sizes from `--cache-size`, or from the heap size if that flag is `auto`.
+  ///
   /// @param heapBytes the maximum heap of the process
   /// @param nodes the number of nodes that share the process
   /// @throws UsageException if the flag is not valid
@@ -77,7 +79,8 @@ public record CacheSizes(
         budget - onHeap - pointers, onHeap - otherGroups - values, values, otherGroups, pointers);
   }
 
-  /// A fraction of a total. A small fraction is raised to `least`, but not above half of the total.
+  /// Returns `total` divided by `divisor`. A small result is raised to `least`, but not above half
+  /// of the total.
   private static long part(long total, int divisor, long least) {
     return Math.max(total / divisor, Math.min(least, total / 2));
   }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// The settings for the members of the cluster, and for this node's way into it.
+/// The settings for the members of the cluster, and for how this node founds or joins it.
 ///
 /// @param nodes the peer URLs of the initial members by name
 /// @param saysMembers whether the members were configured; otherwise a node with data uses the
@@ -14,7 +14,8 @@ import java.util.Map;
 /// @param token distinguishes clusters whose nodes have the same addresses
 /// @param existing whether the cluster exists already, so that a node without data joins it
 /// @param autoJoin whether this node adds or replaces a node without data that asks to join
-/// @param autoJoinUnverified whether it also does so with users, but without verified peers
+/// @param autoJoinUnverified whether it also does so if the cluster has users but does not verify
+///   its peers
 /// @param forceNewCluster whether the node makes a new cluster from its own data
 public record ClusterConfig(
     Map<String, List<String>> nodes,
@@ -29,6 +30,8 @@ public record ClusterConfig(
     String zone,
     Duration replaceDeadAfter,
     boolean serveWithoutDefault) {
+  /// Reads the cluster settings from the flags.
+  ///
   /// @param hasBegun whether the node has data
   static ClusterConfig of(Flags flags, String name, boolean hasBegun) {
     if (!flags.get(ServerFlags.STRICT_RECONFIG_CHECK)) {

@@ -29,14 +29,14 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 final class ConfigFile {
   private static final int MOST_BYTES = 1 << 20;
 
-  /// The limit for nested sections, which is as deep as etcd nests them. Without a limit, a YAML
-  /// alias could nest them endlessly.
+  /// The maximum depth of nested sections, which is as deep as etcd nests them. Without a limit, a
+  /// YAML alias could nest them endlessly.
   private static final int MAX_DEPTH = 3;
 
   private static final char NO_BREAK_SPACE = '\u00a0';
   private static final Pattern VARIABLE = Pattern.compile("(export )?[A-Z][A-Z0-9_]*=.*");
 
-  /// One setting.
+  /// One setting from the configuration file.
   ///
   /// @param key a flag's name; within a section `SECTION.KEY`
   /// @param text the value as written; elements of a list are joined by commas
@@ -47,7 +47,7 @@ final class ConfigFile {
 
   /// The notation of a value.
   enum Form {
-    /// `key:` without a value.
+    /// The key has no value, as in `key:`.
     NOTHING,
     TEXT,
     /// A whole number without quotes, in any of YAML's forms: Helm writes 1.048576e+06.
@@ -63,7 +63,9 @@ final class ConfigFile {
     this.name = name;
   }
 
-  /// @throws UsageException if the file is unreadable or not valid; names the line
+  /// Reads the settings from the named configuration file.
+  ///
+  /// @throws UsageException if the file is unreadable or not valid; the message names the line
   static List<Setting> read(String name) {
     var file = new ConfigFile(name);
     file.parse(content(name));

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A listen or advertise URL of a node.
 ///
-/// @param url the URL as configured, which is also sent to others
-/// @param host `localhost` for a Unix socket
-/// @param port 0 for any free port, where listening; -1 for a Unix socket
+/// @param url the URL as configured, which is also the form in which it is advertised
+/// @param host the host of the URL; `localhost` for a Unix socket
+/// @param port the port; in a listen URL, 0 means any free port; -1 for a Unix socket
 public record Endpoint(String url, String host, int port) {
   private static final int MOST_PORT = 65_535;
   private static final String HTTPS = "https://";
@@ -31,9 +31,9 @@ public record Endpoint(String url, String host, int port) {
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("https?://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([0-9]{1,9})");
 
-  /// Parses a comma-separated list.
+  /// Parses a comma-separated list of URLs.
   ///
-  /// @param flag for the message
+  /// @param flag the name of the flag, for error messages
   static List<Endpoint> list(String flag, String text) {
     if (text.isBlank()) {
       throw new UsageException(
@@ -56,7 +56,7 @@ public record Endpoint(String url, String host, int port) {
     return endpoints;
   }
 
-  /// Parses the URLs of clients, each of which may end with a group.
+  /// Parses a list of client URLs, each of which may end with the name of a group.
   ///
   /// @param parser parses a list of URLs without groups
   static List<Endpoint> listWithGroups(
@@ -90,7 +90,7 @@ public record Endpoint(String url, String host, int port) {
 
   /// Parses one URL.
   ///
-  /// @param flag for the message
+  /// @param flag the name of the flag, for error messages
   public static Endpoint parse(String flag, String text) {
     if (text.matches("unixs?:.*")) {
       return ofSocket(flag, text);
@@ -185,7 +185,8 @@ public record Endpoint(String url, String host, int port) {
     return url.startsWith(HTTPS) || url.startsWith("tls://") || url.startsWith("unixs://");
   }
 
-  /// The scheme that this kind of URL has with TLS, or without it, such as `https://`.
+  /// Returns the scheme that this kind of URL has with or without TLS, such as `https://` or
+  /// `http://`.
   public String scheme(boolean withTls) {
     if (url.startsWith("http")) {
       return withTls ? HTTPS : "http://";

@@ -138,7 +138,7 @@ final class EtcdFlags {
           "v2-deprecation",
           "wal-dir");
 
-  /// The flags for the keys below `client-transport-security` of a file.
+  /// Maps each key in the section `client-transport-security` of a configuration file to its flag.
   private static final Map<String, String> TLS_KEYS =
       Map.ofEntries(
           entry("allowed-cn", "client-cert-allowed-cn"),
@@ -157,7 +157,8 @@ final class EtcdFlags {
           entry("skip-client-san-verification", "skip-client-san-verification"),
           entry("trusted-ca-file", "trusted-ca-file"));
 
-  /// The flags for peers that are not named like those for clients with `peer-` in front.
+  /// Maps a client TLS flag to its peer flag where the peer flag's name is not simply the client
+  /// flag's name with `peer-` in front.
   private static final Map<String, String> PEER_FLAGS =
       Map.of(
           "client-cert-allowed-cn", "peer-cert-allowed-cn",
@@ -195,7 +196,7 @@ final class EtcdFlags {
     return SECTIONS.contains(name);
   }
 
-  /// All known names, for suggestions.
+  /// Returns all known names of etcd's flags and sections, to suggest one for a mistyped name.
   static List<String> names() {
     return Stream.of(SWITCHES, VALUES, SECTIONS).flatMap(Set::stream).toList();
   }

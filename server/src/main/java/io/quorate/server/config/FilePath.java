@@ -20,7 +20,10 @@ public final class FilePath {
 
   private FilePath() {}
 
-  /// @throws UsageException if the path would be misinterpreted; says what to write
+  /// Parses a path from a setting.
+  ///
+  /// @throws UsageException if the path would be misinterpreted; the message says what to write
+  ///   instead
   public static Path parse(String text) {
     if (UNEXPANDED.matcher(text).matches()) {
       throw new UsageException(

@@ -19,13 +19,13 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
   /// The ways to write a value, besides plain text.
   enum Notation {
     TEXT,
-    /// A file may have a YAML list.
+    /// A configuration file may give the value as a YAML list.
     LIST,
     /// On the command line, the flag alone means true.
     SWITCH,
-    /// A file may have any of YAML's notations for numbers.
+    /// A configuration file may give the value in any of YAML's notations for numbers.
     NUMBER,
-    /// A file may have a number of nanoseconds (etcd-F2).
+    /// A configuration file may give the duration as a number of nanoseconds (etcd-F2).
     DURATION,
   }
 
@@ -39,7 +39,7 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
   static final FlagType<Boolean> SWITCH =
       new FlagType<>("true|false", Notation.SWITCH, FlagType::isTrue);
 
-  /// The path of a file; empty if none is set.
+  /// The type of a flag that names a file. The value is empty if no file is set.
   static final FlagType<Optional<Path>> FILE =
       new FlagType<>("FILE", Notation.TEXT, FlagType::file);
 
@@ -58,7 +58,7 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
     return new FlagType<>(placeholder, notation, (_, text) -> text);
   }
 
-  /// A comma-separated list. Blank elements are left out.
+  /// Returns the type of a flag that takes a comma-separated list. Blank elements are left out.
   static FlagType<List<String>> list(String element) {
     return text(element + ",…", Notation.LIST)
         .map(text ->
@@ -68,7 +68,8 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
                 .toList());
   }
 
-  /// One of several words, in lower case. The case of the text does not matter.
+  /// Returns the type of a flag that takes one of several words. The input may have any case, and
+  /// the value is in lower case.
   static FlagType<String> oneOf(List<String> choices) {
     return new FlagType<>(
         String.join("|", choices),
@@ -86,7 +87,7 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
     return number(least, most).map(Math::toIntExact);
   }
 
-  /// A count; empty for `auto`.
+  /// Returns the type of a flag that takes a count or `auto`. The value is empty for `auto`.
   static FlagType<Optional<Integer>> autoOrCount(int least, int most) {
     return count(least, most)
         .parsedBy((flag, text) -> {
@@ -115,7 +116,10 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
         "BYTES", Notation.NUMBER, (flag, text) -> Quantities.bytes(flag, text, least, most));
   }
 
-  /// @param zero the value for 0, which is valid even if it is below the minimum
+  /// Returns the type of a flag that takes a duration of at least `least`.
+  ///
+  /// @param zero the value that the input 0 stands for. That input is valid even if it is below the
+  ///   minimum
   static FlagType<Duration> duration(Duration least, Duration zero) {
     return new FlagType<>(
         "DURATION",
@@ -139,12 +143,13 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
     return parsedBy(parser.andThen(conversion));
   }
 
-  /// Also accepts certain texts, which stand for one value.
+  /// Returns a type like this one that also accepts certain texts, which all stand for the given
+  /// value.
   FlagType<T> or(Predicate<String> texts, T value) {
     return parsedBy((flag, text) -> texts.test(text) ? value : parse(flag, text));
   }
 
-  /// Also accepts `auto`, for which the value is empty.
+  /// Returns a type like this one that also accepts `auto`, for which the value is empty.
   FlagType<Optional<T>> orAuto() {
     return map(Optional::of).or(text -> text.strip().equalsIgnoreCase("auto"), Optional.empty());
   }

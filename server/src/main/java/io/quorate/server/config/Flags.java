@@ -49,7 +49,8 @@ final class Flags {
 
   private static final char UNDECODED = '\ufffd';
 
-  /// A value from one of the sources.
+  /// A flag's value from one of the sources: the command line, a variable or the configuration
+  /// file.
   ///
   /// @param origin ` (SOURCE)` for messages; empty for the command line
   private record Given(String text, String origin) {}
@@ -102,9 +103,11 @@ final class Flags {
     }
   }
 
-  // Command line
+  // The methods below read the command line.
 
-  /// @return the number of further arguments that it uses
+  /// Reads the flag at one position of the command line.
+  ///
+  /// @return the number of further arguments that the flag consumes
   private int readOne(List<String> arguments, int at) {
     var argument = arguments.get(at);
     if (!argument.matches("(?s)--?[^-=].*")) {
@@ -158,7 +161,7 @@ final class Flags {
 
   /// Handles a flag that only etcd uses.
   ///
-  /// @param what subject and verb of the message
+  /// @param what the subject and verb with which the warning begins
   private void withoutUse(String name, String value, String what, String origin) {
     EtcdFlags.unsupported(name, value)
         .ifPresent(lacking -> {
@@ -172,7 +175,7 @@ final class Flags {
             .formatted(what, EtcdFlags.instead(name).map(": "::concat).orElse("")));
   }
 
-  // Environment
+  // The methods below read the environment variables.
 
   private static String suffix(Flag<?> flag) {
     return flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
@@ -261,7 +264,7 @@ final class Flags {
     }
   }
 
-  // File
+  // The methods below read the configuration file.
 
   private void fromFile(String file, ConfigFile.Setting setting) {
     var place = "%s, line %s".formatted(file, setting.line());
@@ -320,13 +323,13 @@ final class Flags {
     return Nearest.hint(key, names);
   }
 
-  // Values
+  // The methods below give access to the values that were read.
 
   void warn(String sentence) {
     warnings.add(sentence);
   }
 
-  /// Whether a flag has another value than its default.
+  /// Whether a flag has a value other than its default.
   boolean isChanged(Flag<?> flag) {
     return !text(flag).equals(flag.fallback());
   }
@@ -345,14 +348,18 @@ final class Flags {
     return valueOf(flag).text;
   }
 
-  /// @throws UsageException if the value does not fit the flag's type; names its source
+  /// Returns the parsed value of a flag.
+  ///
+  /// @throws UsageException if the value does not fit the flag's type; the message names the
+  ///   value's source
   <T> T get(Flag<T> flag) {
     return get(flag, value -> value);
   }
 
   /// Converts the value of a flag whose meaning depends on other settings.
   ///
-  /// @throws UsageException of the type or the conversion, with the source of the value added
+  /// @throws UsageException if the type or the conversion refuses the value; the source of the
+  ///   value is added to the message
   <T, R> R get(Flag<T> flag, Function<T, R> conversion) {
     var value = valueOf(flag);
     try {

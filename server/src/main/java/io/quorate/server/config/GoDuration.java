@@ -11,8 +11,8 @@ public final class GoDuration {
       Map.of(
           "ns", 1L,
           "us", 1_000L,
-          "\u00b5s", 1_000L, // the micro sign
-          "\u03bcs", 1_000L, // the Greek letter
+          "\u00b5s", 1_000L, // microseconds, written with the micro sign
+          "\u03bcs", 1_000L, // microseconds, written with the Greek letter mu
           "ms", 1_000_000L,
           "s", 1_000_000_000L,
           "m", 60_000_000_000L,
@@ -22,7 +22,9 @@ public final class GoDuration {
 
   private GoDuration() {}
 
-  /// @throws IllegalArgumentException with Go's message
+  /// Parses a duration in Go's notation.
+  ///
+  /// @throws IllegalArgumentException if the text is not valid, with the same message as in Go
   public static Duration parse(String text) {
     var unsigned = text.replaceFirst("^[-+]", "");
     if (unsigned.equals("0")) {
@@ -39,7 +41,8 @@ public final class GoDuration {
       try {
         long whole = Math.multiplyExact(Long.parseLong("0" + part.group(1)), unit);
         nanos = Math.addExact(nanos, Math.addExact(whole, fraction(part.group(2), unit)));
-      } catch (ArithmeticException | NumberFormatException e) { // too large
+      } catch (ArithmeticException | NumberFormatException e) {
+        // The duration is too large for a `long` of nanoseconds.
         throw invalid("invalid duration \"%s\"", text);
       }
       at = part.end();

@@ -12,6 +12,8 @@ import java.util.Set;
 /// @param nodes the peer URLs of each node by name, always with this node
 /// @param omitsSelf whether the flag lists only other nodes
 record InitialCluster(Map<String, List<String>> nodes, boolean omitsSelf) {
+  /// Parses the value of `--initial-cluster`.
+  ///
   /// @param text the value of the flag; blank for this node alone
   /// @param name the name of this node
   /// @param advertised its own peer URLs
@@ -28,7 +30,8 @@ record InitialCluster(Map<String, List<String>> nodes, boolean omitsSelf) {
     var seen = new HashSet<String>();
     for (var part : text.split(",", -1)) {
       if (part.isBlank()) {
-        continue; // as in etcd: generated lists often end with a comma
+        // Blank elements are skipped as in etcd, because generated lists often end with a comma.
+        continue;
       }
       int equals = part.indexOf('=');
       var node = equals < 0 ? "" : part.substring(0, equals).strip();

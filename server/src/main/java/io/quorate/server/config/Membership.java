@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param self this node's id
 public record Membership(Members members, long self) {
-  /// The file's name.
+  /// The name of the file in the data directory that stores the members.
   public static final String FILE = "members";
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -94,7 +94,9 @@ public record Membership(Members members, long self) {
       if (!isSelf
           && member.name().equals(config.name())
           && !kept.label(own).equals(config.name())) {
-        self = member.id(); // the data belong to another member, and the start refuses them
+        // The data belong to another member than the configured name says, so the start will refuse
+        // them.
+        self = member.id();
       }
     }
     if (config.cluster().saysMembers()) {

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /// Refuses environment variables that nearly have a known name. Such a variable has no effect, so a
 /// node might run without its CA, or a command might write to another cluster.
 public final class Misspellings {
-  /// Kubernetes and Docker set such variables for each service, such as one called `quorate`.
+  /// Matches the variables that Kubernetes and Docker set for each service, for example for a
+  /// service called `quorate`.
   private static final Pattern OF_SERVICE =
       Pattern.compile(".*_(SERVICE_HOST|PORT|SERVICE_PORT_.*|PORT_\\d+_(TCP|UDP|SCTP).*)");
 
@@ -30,7 +31,7 @@ public final class Misspellings {
   /// to scripts.
   ///
   /// @param read the variables that have an effect
-  /// @param others the variables that are right too, although they have none
+  /// @param others the variables that are spelled correctly too, although they have no effect
   /// @throws UsageException for the first misspelled variable
   public static void refuse(
       Map<String, String> environment, Collection<String> read, Collection<String> others) {

@@ -21,7 +21,8 @@ final class Nearest {
         .map(Candidate::name);
   }
 
-  /// ` (did you mean "NAME"?)`, or nothing.
+  /// Returns the hint ` (did you mean "NAME"?)` for a mistyped name, or an empty string if no known
+  /// name is close.
   static String hint(String mistyped, Collection<String> known) {
     return to(mistyped, known).map(" (did you mean \"%s\"?)"::formatted).orElse("");
   }

@@ -21,6 +21,8 @@ public final class PrincipalNames {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$([0-9]*)");
 
   private interface Rule {
+    /// Applies the rule to a principal, and returns the short name.
+    ///
     /// @param parts the realm, the user, and perhaps the host
     /// @return null if the rule does not apply
     @Nullable String shorten(List<String> parts, String defaultRealm);
@@ -36,6 +38,8 @@ public final class PrincipalNames {
     this.removesRealm = removesRealm;
   }
 
+  /// Parses the rules that shorten Kerberos principals.
+  ///
   /// @throws UsageException if a rule is not valid
   static PrincipalNames parse(String text, boolean removesHost, boolean removesRealm) {
     var rules = new ArrayList<Rule>();
@@ -74,8 +78,8 @@ public final class PrincipalNames {
     if (PLACEHOLDER.matcher(format).results().anyMatch(each -> !isPart(each.group(1), count))) {
       throw new IllegalArgumentException("its format may use only $0 to $" + count);
     }
-    // This tests the replacement text. The empty alternative makes the pattern always match, so an
-    // invalid replacement fails here, and not at a login.
+    // A dummy replacement tests the replacement text. The empty alternative makes the pattern
+    // always match, so an invalid replacement fails here, and not at a login.
     var _ = Pattern.compile("|" + from.pattern()).matcher("").replaceFirst(to);
     return (parts, _) -> {
       if (parts.size() != count + 1) {
@@ -97,7 +101,10 @@ public final class PrincipalNames {
     return number.matches("[0-9]{1,2}") && Integer.parseInt(number) <= count;
   }
 
-  /// @param principal also the user of DIGEST-MD5, which usually has no realm and stays as it is
+  /// Returns the name that ACLs use for a principal.
+  ///
+  /// @param principal a Kerberos principal, or the user of DIGEST-MD5, which usually has no realm
+  ///   and stays as it is
   public String nameOf(String principal, String defaultRealm) {
     var found = PRINCIPAL.matcher(principal);
     if (!found.matches()) {

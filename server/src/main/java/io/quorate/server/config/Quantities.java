@@ -19,12 +19,14 @@ public final class Quantities {
   private static final String SIZES =
       "; write sizes like 8GiB (8589934592 bytes); 8GB is ambiguous";
 
-  /// A positive duration below 100 ms.
+  /// Matches a positive duration below 100 ms that is written in nanoseconds.
   private static final Pattern SMALL_NUMBER = Pattern.compile("[1-9]\\d{0,7}" + NANOSECONDS);
 
   private Quantities() {}
 
-  /// @param hint ends the message about a wrong text
+  /// Parses a whole number, and checks its range.
+  ///
+  /// @param hint the text that is appended to the error message
   static long number(String flag, String text, long least, long most, String hint) {
     var digits = text.strip();
     try {
@@ -37,7 +39,7 @@ public final class Quantities {
         return value;
       }
     } catch (NumberFormatException e) {
-      // Reported below.
+      // The malformed number is reported by the exception below.
     }
     throw new UsageException(
         "--%s must be a whole number from %s to %s, not \"%s\"%s"
@@ -55,8 +57,8 @@ public final class Quantities {
     return number(flag, text, least, most, hint);
   }
 
-  /// A number of bytes, also written like `8GiB`. `8GB` is refused because programs disagree about
-  /// its meaning.
+  /// Parses a number of bytes, which may also be written like `8GiB`. `8GB` is refused because
+  /// programs disagree about its meaning.
   public static long bytes(String flag, String text, long least, long most) {
     var size = BINARY_SIZE.matcher(text.strip());
     if (!size.matches()) {
@@ -71,7 +73,7 @@ public final class Quantities {
     return bytes.longValue();
   }
 
-  /// A number of bytes in the largest unit that divides it, such as 32MiB.
+  /// Formats a number of bytes in the largest unit that divides it, such as 32MiB.
   private static String inUnits(long bytes) {
     long rest = bytes;
     int power = 0;
@@ -82,7 +84,9 @@ public final class Quantities {
     return power == 0 ? String.valueOf(bytes) : "%s%siB".formatted(rest, UNITS.charAt(power - 1));
   }
 
-  /// @param zero the value for 0
+  /// Parses a duration in Go's notation, and checks it against a minimum.
+  ///
+  /// @param zero the value to return for a duration of 0
   static Duration duration(String flag, String text, Duration least, Duration zero) {
     requireNoSmallNumber(flag, text);
     try {
@@ -94,7 +98,7 @@ public final class Quantities {
         return value;
       }
     } catch (IllegalArgumentException e) {
-      // Reported below.
+      // The malformed duration is reported by the exception below.
     }
     throw UsageException.mustBe(
         flag,

@@ -8,7 +8,7 @@ import java.util.Optional;
 ///
 /// @param superUsers the identities that pass all ACLs
 /// @param isRequired whether a connection without a `sasl` identity can do nothing
-/// @param keepsFailedClients whether a connection outlives its failed exchange
+/// @param keepsFailedClients whether a connection stays open after its SASL exchange has failed
 /// @param allowsBoth whether passwords are valid beside a keytab
 public record SaslConfig(
     Path jaasFile,

@@ -75,7 +75,7 @@ public record ServerConfig(
   public record Keepalive(Duration minTime, Duration interval, Duration timeout) {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
 
-    /// As in etcd, a timeout of 0 also disables pings.
+    /// Reads the keepalive settings from the flags. As in etcd, a timeout of 0 also disables pings.
     static Keepalive of(Flags flags) {
       var minTime = flags.get(ServerFlags.GRPC_KEEPALIVE_MIN_TIME);
       var interval = flags.get(ServerFlags.GRPC_KEEPALIVE_INTERVAL);
@@ -132,7 +132,8 @@ public record ServerConfig(
     private static final int DEFAULT_COST = 10;
     private static final int MOST_COST = 31;
 
-    /// As in etcd, a cost outside of its range means the default.
+    /// Reads the authentication settings from the flags. As in etcd, a bcrypt cost outside its
+    /// valid range means the default cost.
     static Auth of(Flags flags) {
       var ttl = Duration.ofSeconds(flags.get(ServerFlags.AUTH_TOKEN_TTL));
       int cost = flags.get(ServerFlags.BCRYPT_COST);
@@ -175,7 +176,7 @@ public record ServerConfig(
   ///
   /// @param extensiveMetrics whether to measure durations by method
   /// @param slowCall the duration above which a call is slow
-  /// @param slowApply the same for the time in which it reads or applies
+  /// @param slowApply the threshold for the part of a call's time in which it reads or applies
   public record Monitoring(
       boolean extensiveMetrics,
       String logLevel,

@@ -503,13 +503,13 @@ final class ServerFlags {
     return new Draft<>(name, type, "");
   }
 
-  /// A flag that still lacks its help.
+  /// A flag that is being declared and still lacks its help text.
   private record Draft<T>(String name, FlagType<T> type, String fallback) {
     Draft<T> byDefault(String text) {
       return new Draft<>(name, type, text);
     }
 
-    /// Adds the flag to the list of all.
+    /// Completes the flag with its help text, and adds it to the list of all flags.
     Flag<T> help(String text) {
       var flag = new Flag<>(name, type, fallback, text);
       ALL.add(flag);
@@ -537,7 +537,7 @@ final class ServerFlags {
     return time;
   }
 
-  /// Accepts etcd's names of log levels, too.
+  /// Parses a log level. etcd's names of log levels are accepted too.
   private static String logLevel(String flag, String text) {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "warning" -> "warn";

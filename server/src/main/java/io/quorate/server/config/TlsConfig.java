@@ -39,7 +39,7 @@ public record TlsConfig(
   /// A certificate with its chain, and its private key.
   public record KeyFiles(File certificate, File key) {}
 
-  /// The settings for clients, or those for peers.
+  /// The TLS settings for one side of a node: for its clients or for its peers.
   ///
   /// @param prefix what the names of its flags begin with: nothing or `peer-`
   /// @param serving what the listeners present
@@ -48,8 +48,8 @@ public record TlsConfig(
   /// @param revoked the revocation lists
   /// @param certAuth `--client-cert-auth` or `--peer-client-cert-auth`
   /// @param selfSigned whether the node makes its own certificate
-  /// @param allowedNames common names of which a certificate needs one; empty for any
-  /// @param allowedHosts hosts of which a certificate must be valid for one; empty for any
+  /// @param allowedNames a certificate must have one of these common names; empty to allow any
+  /// @param allowedHosts a certificate must be valid for one of these hosts; empty to allow any
   /// @param skipsHostCheck whether a peer's certificate may lack the host of its URLs
   public record Side(
       String prefix,
@@ -196,7 +196,7 @@ public record TlsConfig(
   /// Requires a trusted CA if any check of certificates is configured. Without a CA of the
   /// operator's choice, anybody could make a certificate that passes a check.
   ///
-  /// @param others prefix of the flags for the certificates of others
+  /// @param others the prefix of the flags that check the other end's certificate
   private static void requireTrust(Side side, String others) {
     String check;
     if (side.certAuth && !(side.selfSigned && side.isForPeers())) {

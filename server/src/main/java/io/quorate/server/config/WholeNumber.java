@@ -3,14 +3,14 @@ package io.quorate.server.config;
 import java.math.BigDecimal;
 import java.util.Optional;
 
-/// Whole numbers as YAML and the programs that write it print them.
+/// Parses whole numbers in the notations of YAML and of the programs that write YAML.
 final class WholeNumber {
-  /// More digits than any setting has.
+  /// The limit for the digits of a number, which is more than any setting needs.
   private static final int MOST_DIGITS = 40;
 
   private WholeNumber() {}
 
-  /// The number in plain decimal digits; nothing if the text is no whole number.
+  /// Returns the number in plain decimal digits, or nothing if the text is not a whole number.
   static Optional<String> parse(String text) {
     try {
       if (text.startsWith("0x") || text.startsWith("0o")) {

@@ -16,9 +16,9 @@ import javax.security.auth.x500.X500Principal;
 /// The settings for the clients of ZooKeeper.
 ///
 /// @param superDigest the digest that passes all ACLs; empty if there is none
-/// @param superSubject the same for the subject of a certificate
+/// @param superSubject the certificate subject that passes all ACLs; empty if there is none
 /// @param maxRequestBytes 0 if only the limit of all clients applies
-/// @param maxClientConnections for each address and port; 0 for any number
+/// @param maxClientConnections the limit of connections for each address and port; 0 for no limit
 /// @param sasl empty if SASL is off
 /// @param allowsAclBypass whether strangers may use protected trees at the client port
 public record ZooKeeperConfig(
@@ -40,7 +40,8 @@ public record ZooKeeperConfig(
 
   /// A listen URL. It names at most one group, because a client never sends its chroot.
   ///
-  /// @param group `default` if it names none, which stands for the home of each client's user
+  /// @param group the group that the URL names. If it names none, this is `default`, which stands
+  ///   for the home group of each client's user
   /// @param user the user of clients without a certificate
   public record Url(Endpoint endpoint, String group, Optional<String> user) {
     /// Whether all tenants share this URL, which is so if it names no group.
@@ -127,7 +128,7 @@ public record ZooKeeperConfig(
         return URLDecoder.decode(query.substring(USER.length()).replace("+", "%2B"), UTF_8);
       }
     } catch (IllegalArgumentException e) {
-      // An incomplete escape gets the same message.
+      // A URL with an incomplete percent escape gets the general error message below.
     }
     throw new UsageException(
         "--%s: \"%s\" may only have ?user=NAME after the group".formatted(flag, text));

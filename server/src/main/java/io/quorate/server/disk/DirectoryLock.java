@@ -21,6 +21,8 @@ public final class DirectoryLock implements AutoCloseable {
     this.channel = channel;
   }
 
+  /// Creates a data directory if necessary, and locks it.
+  ///
   /// @throws DiskException if another process uses the directory, or it is not usable
   public static DirectoryLock take(Path root) {
     try {
@@ -53,7 +55,7 @@ public final class DirectoryLock implements AutoCloseable {
   @Override
   public void close() {
     try {
-      channel.close(); // releases the lock
+      channel.close(); // Closing the channel releases the lock.
     } catch (IOException e) {
       throw FileDisk.failure("cannot release " + root, e);
     }

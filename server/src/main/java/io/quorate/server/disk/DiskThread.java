@@ -51,7 +51,7 @@ public final class DiskThread {
     }
   }
 
-  /// Reports no more failures, because no result is needed from now on.
+  /// Stops reporting failures of tasks, because none of their results is needed from now on.
   public void abandon() {
     abandoned = true;
   }

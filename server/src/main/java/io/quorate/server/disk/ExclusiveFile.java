@@ -20,7 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A temporary file with a fixed name, which one command at a time may use. The lock ends with its
-/// process, so the next command takes over the file of one that was killed.
+/// process, so the next command takes over the file of a command that was killed.
 ///
 /// The process must not open the file in another way, because closing it there releases the lock.
 public final class ExclusiveFile implements Closeable {
@@ -87,7 +87,7 @@ public final class ExclusiveFile implements Closeable {
     try {
       return DirectoryLock.isTaken(channel);
     } catch (IOException e) {
-      return false; // some network file systems have no locks
+      return false; // Some network file systems have no locks, so the file counts as free.
     }
   }
 

@@ -13,12 +13,14 @@ public final class ExpectedFiles {
   private final Set<Path> files = new HashSet<>();
   private long removals;
 
-  /// @param file exists already
+  /// Adds a file that only the node itself may delete or move from now on.
+  ///
+  /// @param file a file that exists already
   public synchronized void add(Path file) {
     files.add(file);
   }
 
-  /// Call this before the node itself deletes or renames the file.
+  /// Stops expecting a file. Call this before the node itself deletes or renames the file.
   public synchronized void remove(Path file) {
     removals += files.remove(file) ? 1 : 0;
   }

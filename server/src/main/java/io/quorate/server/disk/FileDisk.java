@@ -62,7 +62,8 @@ public final class FileDisk implements Disk {
     }
     Files.createDirectories(directory, OwnerOnly.DIRECTORY);
     if (parent != null
-        && Files.isReadable(parent)) { // an unreadable directory cannot be opened and forced
+        && Files.isReadable(parent)) {
+          // An unreadable parent directory is skipped, because it cannot be opened and forced.
       Directories.force(parent);
     }
   }
@@ -71,7 +72,8 @@ public final class FileDisk implements Disk {
     return new DiskException("%s: %s".formatted(what, reason(cause)), cause);
   }
 
-  /// Describes the failure, because the exception's message is often only a file name.
+  /// Describes an I/O failure for the user, because the exception's message is often only a file
+  /// name.
   public static String reason(IOException e) {
     return switch (e) {
       case AccessDeniedException denied -> Ownership.describeDenial(Path.of(denied.getFile()));

@@ -14,11 +14,13 @@ public final class FlushTimes {
   private int next;
   private long sum;
 
-  // etcd's buckets (etcd-P4).
+  // The histograms have the same buckets as etcd's (etcd-P4).
   private final DurationHistogram writes = new DurationHistogram(1_000_000, 14);
   private final DurationHistogram flushes = new DurationHistogram(1_000_000, 14);
   private long bytes;
 
+  /// Records the size and the durations of one flush.
+  ///
   /// @param writing duration of the write call in nanoseconds
   /// @param flushing duration of the fsync in nanoseconds
   synchronized void record(int written, long writing, long flushing) {

@@ -29,8 +29,8 @@ public final class Ownership {
     }
   }
 
-  /// Gives a tree the owner and the group of a directory, if the process runs as root. So root can
-  /// fill the data directory of a service.
+  /// Gives all files of a directory tree the owner and the group of `directory`, if the process
+  /// runs as root. This lets root fill the data directory of a service.
   public static void copy(Path directory, Path tree) throws IOException {
     if (!Files.exists(SELF) || !Files.getAttribute(SELF, "unix:uid").equals(0)) {
       return;

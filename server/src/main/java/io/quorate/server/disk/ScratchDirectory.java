@@ -32,7 +32,8 @@ public final class ScratchDirectory implements Closeable {
     try (var others = Files.newDirectoryStream(parent.toRealPath(), prefix + "*")) {
       others.forEach(this::deleteIfAbandoned);
     } catch (IOException | DirectoryIteratorException e) {
-      // The cleanup is skipped, because the parent may be writable but not readable.
+      // If the parent cannot be listed, abandoned directories are not cleaned up. The parent may be
+      // writable but not readable.
     }
   }
 
@@ -47,7 +48,8 @@ public final class ScratchDirectory implements Closeable {
         }
       }
     } catch (IOException | DiskException e) {
-      // Its command is still running, or another command has deleted it.
+      // The directory's command is still running, or another command has already deleted the
+      // directory.
     }
   }
 

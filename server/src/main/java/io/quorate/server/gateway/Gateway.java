@@ -31,7 +31,7 @@ public final class Gateway implements HttpApi, AutoCloseable {
   /// Closes the connections of etcd's clients at their next request while a condition holds. Such
   /// clients try another node if a connection fails, but not after an error response.
   ///
-  /// @param condition asked on the connection's loop
+  /// @param condition evaluated on the connection's loop
   public void turnAwayWhile(BooleanSupplier condition) {
     turnsAway = condition;
   }

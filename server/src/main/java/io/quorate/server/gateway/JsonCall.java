@@ -111,7 +111,7 @@ final class JsonCall extends ImitatedCall
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  // From the client
+  // The methods below handle what arrives from the HTTP client.
 
   @Override
   public void onContent(ByteBuf content) {
@@ -131,7 +131,7 @@ final class JsonCall extends ImitatedCall
   @Override
   public void onEndOfInput() {
     if (route.waitsForOthers()) {
-      onFailure(INPUT_ENDED); // a client that has gone must keep no watch, and get no lock
+      onFailure(INPUT_ENDED); // A client that has gone must not keep a watch or be granted a lock.
     } else if (linger == null && !isClosed()) {
       var loop = exchange.channel().eventLoop();
       linger = loop.schedule(() -> onFailure(INPUT_ENDED), LINGER_SECONDS, TimeUnit.SECONDS);
@@ -207,7 +207,7 @@ final class JsonCall extends ImitatedCall
     }
   }
 
-  // From the handler
+  // The methods below handle what the call's gRPC handler requests or sends.
 
   @Override
   protected void onDemand() {

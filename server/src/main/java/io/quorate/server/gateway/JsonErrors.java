@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.server.http.Exchange;
 import java.util.Objects;
 
-/// gRPC's statuses as HTTP responses (etcd-J5).
+/// Converts gRPC's statuses to HTTP responses (etcd-J5).
 final class JsonErrors {
   private static final HttpResponseStatus CLIENT_CLOSED =
       new HttpResponseStatus(499, "Client Closed Request");

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Errors name the place but not the value, which may be a password.
 final class JsonParser {
-  /// The limits on digits keep the arithmetic cheap.
+  /// Matches a JSON number. The limits on its digits keep the arithmetic cheap.
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d{0,39})(\\.\\d{1,40})?([eE][+-]?\\d{1,3})?");
 
@@ -46,7 +46,9 @@ final class JsonParser {
     in.setNestingLimit(MAX_DEPTH);
   }
 
-  /// @throws MalformedException with a message for the client
+  /// Parses a JSON object as a message of the given type, and returns its protobuf encoding.
+  ///
+  /// @throws MalformedException if the JSON is not valid, with a message for the client
   static Bytes parse(Descriptor type, Bytes json) throws MalformedException {
     var parser = new JsonParser(json);
     try {
@@ -123,8 +125,8 @@ final class JsonParser {
     }
   }
 
-  /// As in etcd, an unknown name is ignored like an unknown field. A permission is the exception,
-  /// because a misspelled WRITE would grant READ.
+  /// Parses the value of an enum field. As in etcd, an unknown name is ignored like an unknown
+  /// field. The type of a permission is the exception, because a misspelled WRITE would grant READ.
   private void enumValue(FieldDescriptor field, WireWriter out)
       throws IOException, MalformedException {
     if (in.peek() != JsonToken.STRING) {

@@ -14,8 +14,8 @@ import io.quorate.server.rpc.Statuses;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The requests in the body of a call. One is parsed ahead; then reading pauses until the call
-/// takes it. Used only on the connection's loop.
+/// The requests in the HTTP body of a call. One request is parsed ahead; then reading pauses until
+/// the call takes it. Used only on the connection's loop.
 final class JsonRequests {
   private static final Bytes EMPTY_OBJECT = Bytes.of("{}".getBytes(US_ASCII));
 
@@ -24,7 +24,7 @@ final class JsonRequests {
 
   /// The call that takes the requests.
   interface Receiver {
-    /// [#hasNext] or [#isExhausted] may have become true.
+    /// Called when [#hasNext] or [#isExhausted] may have become true.
     void onProgress();
 
     void onFailure(Status why);
@@ -70,7 +70,8 @@ final class JsonRequests {
 
   void onIncompleteFrame(int bytes) {
     if (isClosed && bytes > READ_AHEAD) {
-      exchange.abort(); // a closed call does not account for this memory
+      // The connection is aborted, because a closed call does not account for the frame's memory.
+      exchange.abort();
     }
     frameBytes = bytes;
     account();
@@ -82,8 +83,8 @@ final class JsonRequests {
     receiver.onProgress();
   }
 
-  /// Whether a parsed request is ready. The only request of a call waits for the end of the body,
-  /// so that a truncated body has no effect.
+  /// Whether a parsed request is ready. If the call takes a single request, that request waits for
+  /// the end of the body, so that a truncated body has no effect.
   boolean hasNext() {
     return parsed != null
         && !memory.isRefused()
@@ -140,7 +141,7 @@ final class JsonRequests {
 
   private void parse(Bytes json) {
     if (!route.streamsRequests()) {
-      hasAll = true; // etcd also ignores what follows
+      hasAll = true; // Like etcd, the gateway ignores what follows the single request.
       splitter.clear();
     }
     nextBytes = json.length();

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes the responses of a call (etcd-J4). The next part is printed when the socket has taken the
-/// last one. Used only on the connection's loop.
+/// previous part. Used only on the connection's loop.
 ///
-/// As in etcd, the HTTP status waits for the first response or the error, and each message of a
-/// stream is one chunk, because some clients parse chunks. A chunk begins with its length. So a
-/// message with several parts is printed twice, the first time only to measure it.
+/// As in etcd, the HTTP status is sent only with the first response or the error, and each message
+/// of a stream is one chunk, because some clients parse chunks. A chunk begins with its length. So
+/// a message with several parts is printed twice, the first time only to measure it.
 final class JsonResponses {
   private static final Logger LOG = LoggerFactory.getLogger(JsonResponses.class);
 
@@ -30,10 +30,10 @@ final class JsonResponses {
 
   /// The call that sends the responses.
   interface Sender {
-    /// [#unwrittenBytes] has fallen.
+    /// Called when [#unwrittenBytes] has decreased.
     void onWritten();
 
-    /// The end has been written, or the client has gone.
+    /// Called when the end of the response has been written, or the client has gone.
     void onDone();
   }
 
@@ -52,7 +52,7 @@ final class JsonResponses {
   private @Nullable Status status;
   private long unwrittenBytes;
 
-  /// The encoded size of the responses that the socket is taking.
+  /// The encoded size of the responses that are being written to the socket.
   private long bytesInFlight;
 
   private boolean isWriting;
@@ -65,8 +65,8 @@ final class JsonResponses {
     this.sender = sender;
   }
 
-  /// Queues a response. The only response of a call is not written before [#finish], because its
-  /// metadata come with the status.
+  /// Queues a response. If the call has a single response, it is not written before [#finish],
+  /// because its metadata come with the status.
   void add(Bytes response) {
     if (!isOver) {
       waiting.add(response);
@@ -87,7 +87,7 @@ final class JsonResponses {
     return unwrittenBytes;
   }
 
-  /// Writes nothing more.
+  /// Discards the waiting responses, and writes nothing more.
   void drop() {
     isOver = true;
     waiting.clear();
@@ -135,7 +135,9 @@ final class JsonResponses {
     sender.onWritten();
   }
 
-  /// @return its length
+  /// Prints the next part of the first waiting response, and writes or only measures it.
+  ///
+  /// @return the length of the part
   private int writePart() throws MalformedException, IOException {
     var part = exchange.channel().alloc().buffer();
     boolean isLast;
@@ -182,7 +184,9 @@ final class JsonResponses {
     }
   }
 
-  /// @return whether a response is complete
+  /// Prints the next part of the first waiting response into a buffer.
+  ///
+  /// @return whether that response is now complete
   private boolean print(ByteBuf part) throws MalformedException, IOException {
     if (printer == null) {
       printer = new JsonPrinter(route.schema().getOutputType(), waiting.element());

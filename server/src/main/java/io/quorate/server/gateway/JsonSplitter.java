@@ -38,11 +38,13 @@ final class JsonSplitter {
     return end - start;
   }
 
-  /// The memory in use.
+  /// Returns the size of the splitter's buffer in bytes, which is the memory that it uses.
   int capacity() {
     return buffer.length;
   }
 
+  /// Returns the next complete JSON object of the body.
+  ///
   /// @return null if no further object is complete
   /// @throws MalformedException if something other than an object follows
   @Nullable Bytes next() throws MalformedException {

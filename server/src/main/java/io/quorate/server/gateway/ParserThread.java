@@ -17,12 +17,15 @@ import org.slf4j.LoggerFactory;
 final class ParserThread {
   private static final Logger LOG = LoggerFactory.getLogger(ParserThread.class);
 
-  /// Keeps buffers of twice this size below the maximum size of an array.
+  /// The upper limit for the size of a JSON request. It keeps buffers of twice this size below the
+  /// maximum size of an array.
   private static final int MOST_JSON_BYTES = 1_000 << 20;
 
   private final int maxMessageBytes;
   private final OnDemandThread thread = new OnDemandThread("quorate-json", Duration.ofMinutes(1));
 
+  /// Creates the parser for the JSON requests of a node.
+  ///
   /// @param maxMessageBytes the limit of an encoded request, as for gRPC
   ParserThread(int maxMessageBytes) {
     this.maxMessageBytes = maxMessageBytes;
@@ -33,6 +36,8 @@ final class ParserThread {
     return (int) Math.min(2L * maxMessageBytes, MOST_JSON_BYTES);
   }
 
+  /// Parses a JSON request on the parser's thread.
+  ///
   /// @param then takes the encoded request on the loop
   /// @return the task for [#cancel]
   Runnable parse(Route route, Bytes json, Executor loop, Consumer<StatusOr<Bytes>> then) {
@@ -42,7 +47,7 @@ final class ParserThread {
           try {
             loop.execute(() -> then.accept(result));
           } catch (RejectedExecutionException e) {
-            // The node has stopped, and has closed the connection.
+            // The result is dropped, because the node has stopped and has closed the connection.
           }
         };
     thread.execute(task);

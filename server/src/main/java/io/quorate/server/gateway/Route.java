@@ -29,7 +29,8 @@ record Route(MethodDescriptor<?, ?> method, ServerMethodDefinition<InputStream, 
     return !method.getType().serverSendsOneMessage();
   }
 
-  /// Whether the call waits for other clients, without a limit.
+  /// Whether a call of this method may wait for other clients without a time limit, as a watch or a
+  /// lock does.
   boolean waitsForOthers() {
     return WAITING.contains(method);
   }

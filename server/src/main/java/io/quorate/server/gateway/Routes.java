@@ -13,6 +13,8 @@ public final class Routes {
 
   private Routes() {}
 
+  /// Returns the HTTP paths at which a method is served.
+  ///
   /// @param method a full name, such as `etcdserverpb.KV/Put`
   /// @return empty for `RangeStream`, which has no path in etcd either
   public static List<String> of(String method) {

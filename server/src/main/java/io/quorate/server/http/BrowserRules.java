@@ -40,8 +40,10 @@ public final class BrowserRules {
   private final Set<String> whitelist;
   private final Set<String> advertised;
 
-  /// @param origins `--cors`
-  /// @param whitelist `--host-whitelist`
+  /// Creates the rules from the node's flags.
+  ///
+  /// @param origins the allowed origins, from `--cors`
+  /// @param whitelist the allowed hosts, from `--host-whitelist`
   /// @param advertised the hosts of the advertised client URLs
   public BrowserRules(List<String> origins, List<String> whitelist, List<String> advertised) {
     this.origins = normalized(origins, BrowserRules::origin);
@@ -53,7 +55,8 @@ public final class BrowserRules {
     return all.stream().map(normal).collect(Collectors.toUnmodifiableSet());
   }
 
-  /// An origin as browsers write it: in lower case, without a slash or a default port.
+  /// Normalizes an origin to the form that browsers write: in lower case, without a final slash or
+  /// a default port.
   private static String origin(String url) {
     var origin = url.toLowerCase(Locale.ROOT);
     origin = withoutSuffix(origin, "/");
@@ -64,7 +67,7 @@ public final class BrowserRules {
     return text.endsWith(suffix) ? text.substring(0, text.length() - suffix.length()) : text;
   }
 
-  /// A host in lower case, without port and brackets.
+  /// Returns a host name in lower case, without port and brackets.
   private static String hostName(String host) {
     var name = host.toLowerCase(Locale.ROOT);
     int bracket = name.indexOf(']');
@@ -75,7 +78,9 @@ public final class BrowserRules {
     return colon >= 0 && colon == name.lastIndexOf(':') ? name.substring(0, colon) : name;
   }
 
-  /// @param host with its port, as the client wrote it
+  /// Returns the response that refuses a request from a foreign origin or for an unknown host.
+  ///
+  /// @param host the requested host with its port, as the client wrote it
   /// @return null if the request may be served
   HttpPages.@Nullable Answer refusal(HttpHeaders request, String host, boolean isTls) {
     var origin = request.get(HttpHeaderNames.ORIGIN);

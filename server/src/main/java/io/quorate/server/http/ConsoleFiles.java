@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The static files of the console. Only the listed ones are served, so no request can name another
-/// resource.
+/// The static files of the console. Only the listed files are served, so no request can name
+/// another resource.
 final class ConsoleFiles {
   private static final String PATH = "/console/";
   private static final String RESOURCES = "/io/quorate/server/console/";
@@ -69,7 +69,8 @@ final class ConsoleFiles {
   private ConsoleFiles() {}
 
   static void addTo(Map<String, HttpPages.Page> pages) {
-    // The target is relative, so that it also works behind a proxy that adds a prefix.
+    // The target of the redirect is relative, so that it also works behind a proxy that adds a path
+    // prefix.
     var moved =
         new HttpPages.Answer(
             HttpResponseStatus.FOUND, HttpPages.TEXT, ByteString.EMPTY, "console/");

@@ -12,24 +12,26 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 ///
 /// A response is either one call of [#respond], or [#begin], any number of parts, and [#end].
 public interface Exchange {
-  /// Takes the request's body. The default discards it.
+  /// Receives the request's body. The default implementation discards it.
   interface Listener {
     Listener DISCARDING = new Listener() {};
 
-    /// @param content valid only during the call
+    /// Receives the next bytes of the request's body.
+    ///
+    /// @param content the bytes, which are valid only during the call
     default void onContent(ByteBuf content) {}
 
-    /// The connection holds this many bytes of an incomplete WebSocket frame.
+    /// Reports how many bytes of an incomplete WebSocket frame the connection holds.
     default void onIncompleteFrame(int bytes) {}
 
-    /// The body has ended. The body of a WebSocket never ends.
+    /// Called when the request's body has ended. The body of a WebSocket never ends.
     default void onEnd() {}
 
-    /// The client has ended its side of the connection after a whole request. It may still read, or
-    /// it may have gone. This can be called more than once.
+    /// Called when the client has closed its side of the connection after a whole request. The
+    /// client may still read, or it may have gone. This method can be called more than once.
     default void onEndOfInput() {}
 
-    /// The client has gone before the response was written.
+    /// Called if the client has gone before the response was written.
     default void onBroken() {}
 
     /// Whether the client waits for the node, so that silence must not close the connection.
@@ -49,7 +51,7 @@ public interface Exchange {
   /// Pauses or resumes reading the body.
   void setReading(boolean isReading);
 
-  /// The response's headers. They can be changed until it begins. A WebSocket drops them.
+  /// The response's headers. They can be changed until the response begins. A WebSocket drops them.
   HttpHeaders headers();
 
   /// Sends a whole response.
@@ -66,7 +68,9 @@ public interface Exchange {
   /// @param endsMessage whether it is the last part of a message
   void write(ByteBuf part, boolean endsMessage);
 
-  /// @return completes when all parts have been written to the socket
+  /// Sends the parts of the response that were written so far.
+  ///
+  /// @return a future that completes when all parts have been written to the socket
   ChannelFuture flush();
 
   ChannelFuture end();

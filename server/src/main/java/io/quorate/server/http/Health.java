@@ -41,6 +41,8 @@ public interface Health {
 
   /// Receives the result of a check.
   interface Result {
+    /// Called with the result of a health check.
+    ///
     /// @param error the error message, or null if the check succeeded
     void onResult(@Nullable String error);
   }

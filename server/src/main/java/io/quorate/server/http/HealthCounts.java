@@ -5,8 +5,10 @@ import java.util.TreeMap;
 
 /// Counts the answers to probes. Used only on the loop.
 public final class HealthCounts {
-  /// Counts the result of a check.
+  /// Receives the counts of each health check.
   public interface Visitor {
+    /// Receives how often one check has succeeded and failed.
+    ///
     /// @param page `livez` or `readyz`
     /// @param good whether the last check succeeded
     void visit(String page, String name, long successes, long errors, boolean good);
@@ -30,7 +32,7 @@ public final class HealthCounts {
     }
   }
 
-  /// Lists a check before its first result.
+  /// Registers a health check, so that it is listed even before its first result.
   void known(String page, String name) {
     checks.computeIfAbsent(page, first -> new TreeMap<>()).put(name, new Count());
   }

@@ -54,7 +54,7 @@ public final class HttpHandler extends ChannelDuplexHandler {
   /// Reading pauses when the pipelined requests that wait take this many bytes.
   private static final int READ_AHEAD_BYTES = 32 << 10;
 
-  /// The memory of a part or a header, without its text.
+  /// The estimated memory of an HTTP message part or a header, in addition to its text.
   private static final int OVERHEAD_BYTES = 100;
 
   private static final HttpPages.Answer MALFORMED =
@@ -82,7 +82,7 @@ public final class HttpHandler extends ChannelDuplexHandler {
   private final Executor node;
   private final ChannelGroup open;
 
-  /// Parts of later requests.
+  /// The parts of pipelined requests that wait to be handled.
   private final ArrayDeque<HttpObject> waiting = new ArrayDeque<>();
 
   private long waitingBytes;
@@ -160,7 +160,8 @@ public final class HttpHandler extends ChannelDuplexHandler {
     return bytes;
   }
 
-  /// Handles what may be handled now, and decides whether the socket is read.
+  /// Handles the waiting parts of requests as far as possible, and then decides whether to keep
+  /// reading the socket.
   private void advance(ChannelHandlerContext context) {
     if (isAdvancing) {
       return;
@@ -180,9 +181,13 @@ public final class HttpHandler extends ChannelDuplexHandler {
     }
   }
 
+  /// Releases a finished exchange, and handles the next waiting part of a request if that is
+  /// allowed.
+  ///
   /// @return whether another step may follow
   private boolean step(ChannelHandlerContext context) {
-    // Closing before the body has ended could reset the connection and lose the response.
+    // A finished exchange waits for the end of the request's body, because closing earlier could
+    // reset the connection and lose the response.
     if (exchange != null && exchange.isWritten() && (hasWholeRequest || isStopping)) {
       if (!exchange.keepsAlive() || isStopping) {
         context.close();
@@ -271,6 +276,8 @@ public final class HttpHandler extends ChannelDuplexHandler {
     }
   }
 
+  /// Returns the decoded path of a request's target.
+  ///
   /// @return null if the path has a malformed escape
   private static @Nullable String pathOf(Target target) {
     try {
@@ -289,7 +296,8 @@ public final class HttpHandler extends ChannelDuplexHandler {
       return;
     }
     var page = pages.at(started.path());
-    var method = started.request().method(); // the codec omits the body of a response to HEAD
+    // HEAD is handled like GET, because the codec omits the body of a response to HEAD.
+    var method = started.request().method();
     if (page == null) {
       answer(started, text(HttpResponseStatus.NOT_FOUND, "404 page not found\n"));
     } else if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
@@ -347,7 +355,9 @@ public final class HttpHandler extends ChannelDuplexHandler {
     return new HttpPages.Answer(status, HttpPages.TEXT, body);
   }
 
-  /// @return completes when the response has left, or the connection has closed
+  /// Sends the answer of a page as the response, unless a response has already begun.
+  ///
+  /// @return a future that completes when the response has been sent, or the connection has closed
   private static ChannelFuture answer(PlainExchange exchange, HttpPages.Answer answer) {
     if (exchange.hasBegun()) {
       return exchange.channel().newSucceededFuture();

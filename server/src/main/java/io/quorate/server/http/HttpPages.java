@@ -39,7 +39,9 @@ public final class HttpPages {
 
   /// Builds a page. It must not change the node.
   interface Page {
-    /// @param query values by their names
+    /// Builds the page for one request, and passes it to the reader.
+    ///
+    /// @param query the values of the query parameters by name
     /// @param reader runs the first step; the page must also run later steps through it
     void show(Map<String, List<String>> query, Reader reader);
   }
@@ -58,7 +60,7 @@ public final class HttpPages {
     this.api = api;
   }
 
-  /// Adds the pages for monitoring (etcd-H1 to H4, H6).
+  /// Creates the pages for monitoring (etcd-H1 to H4, H6).
   ///
   /// @param counts counts the results of the probes
   /// @param metrics writes all metrics in the Prometheus format
@@ -72,9 +74,9 @@ public final class HttpPages {
     return new HttpPages(pages);
   }
 
-  /// Adds the monitoring pages and `/version` (etcd-H5).
+  /// Returns these pages together with the page `/version` (etcd-H5).
   ///
-  /// @param version of Quorate
+  /// @param version the version of Quorate
   public HttpPages withVersion(Health health, String version, String etcdVersion) {
     var more = new TreeMap<>(pages);
     more.put(

@@ -18,6 +18,8 @@ public final class HttpPort {
   private final ServerBootstrap bootstrap;
   private final List<Channel> listening = new ArrayList<>();
 
+  /// Creates the listeners for HTTP pages, without binding them yet.
+  ///
   /// @param loop the loops that own the connections
   /// @param node runs the request handlers
   /// @param open registers all connections

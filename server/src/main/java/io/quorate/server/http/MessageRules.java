@@ -15,6 +15,8 @@ final class MessageRules {
 
   private MessageRules() {}
 
+  /// Returns the error response for a request that breaks a rule of RFC 9112.
+  ///
   /// @return null if the request may be handled
   static HttpPages.@Nullable Answer refusal(HttpRequest request) {
     var version = request.protocolVersion();

@@ -35,6 +35,8 @@ final class PlainExchange implements Exchange {
   private boolean isWritten;
   private boolean isInChunk;
 
+  /// Creates the exchange for one HTTP/1 request.
+  ///
   /// @param onChange called when [#isReading] or [#isWritten] changes
   PlainExchange(
       ChannelHandlerContext context,
@@ -118,7 +120,7 @@ final class PlainExchange implements Exchange {
   public void begin(HttpResponseStatus status) {
     var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status, headers);
     if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-      closeAfterResponse(); // HTTP/1.0 has no chunks
+      closeAfterResponse(); // HTTP/1.0 has no chunks, so closing the connection ends the response.
     } else {
       HttpUtil.setTransferEncodingChunked(response, true);
     }
@@ -151,7 +153,8 @@ final class PlainExchange implements Exchange {
     }
   }
 
-  /// Bypasses the codec, which would make a chunk of each part. A closed connection has no codec.
+  /// Writes bytes past the HTTP codec, which would make a chunk of each part. A closed connection
+  /// has no codec.
   private void writeUnframed(ByteBuf bytes) {
     requireNonNullElse(context.pipeline().context(HttpServerCodec.class), context).write(bytes);
   }
@@ -171,8 +174,8 @@ final class PlainExchange implements Exchange {
         .writeAndFlush(last)
         .addListener(written -> {
           if (written.isSuccess()) {
-            // This runs as a separate task, so that other connections are served between two
-            // requests of this one.
+            // The completion is reported in a separate task, so that other connections are served
+            // between two requests of this connection.
             context.executor().execute(this::onWritten);
           } else {
             abort();

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// `/livez` and `/readyz`: named checks, each with a path of its own (etcd-H3, H4).
 final class ReadyPages {
   private interface Check {
-    /// Reports null or an error message.
+    /// Runs the check, and reports null for success or else an error message.
     void run(Health.Result result);
   }
 
-  // Checks of `/readyz` that run only if the query names them. Earlier versions ignore the names.
+  // The names of the `/readyz` checks that run only if the query names them. Earlier versions
+  // ignore these names.
   private static final String ROLLOUT = "rollout";
   private static final String NODES = "nodes";
 
@@ -54,7 +55,7 @@ final class ReadyPages {
   }
 
   /// The reason why this node is not a full voter, or null. A rollout must not stop the next node
-  /// before a new one votes in all its groups.
+  /// before a new node votes in all its groups.
   private static @Nullable String whyNoVoter(Health health) {
     if (health.lacksVotes()) {
       return "this node does not vote in all groups";
@@ -89,13 +90,14 @@ final class ReadyPages {
     return shared(NODES + nodes, result -> health.checkSize(nodes, result));
   }
 
-  /// Lets a request wait for the result of the same check, if that is running already. These checks
-  /// make all nodes examine all their groups, so a client with many connections could otherwise
-  /// keep the whole cluster busy.
+  /// Wraps a check so that a request waits for the result of a run that is already under way,
+  /// instead of starting another. These checks make all nodes examine all their groups, so a client
+  /// with many connections could otherwise keep the whole cluster busy.
   private Check shared(String key, Check check) {
     return result -> {
       var run = latestRuns.get(key);
-      // A run may never end if the node has gone out of service in the meantime.
+      // A node that is out of service starts a new run of the check, because the running one may
+      // never end.
       if (run == null || run.isDone() || health.outOfService() != null) {
         var started = new CompletableFuture<Optional<String>>();
         check.run(error -> started.complete(Optional.ofNullable(error)));

@@ -11,7 +11,8 @@ import java.util.Set;
 public final class WebLibraries {
   private static final String WEBJARS = "/META-INF/resources/webjars/";
 
-  /// The versions must match `server/pom.xml`.
+  /// The path of each library in its WebJar. The versions in these paths must match
+  /// `server/pom.xml`.
   private static final Map<String, String> FILES =
       Map.of(
           "preact.js", "preact/10.28.0/dist/preact.module.js",
@@ -24,6 +25,8 @@ public final class WebLibraries {
     return FILES.keySet();
   }
 
+  /// Returns the content of a library's file.
+  ///
   /// @param name one of [#names]
   public static String read(String name) {
     var file = FILES.get(name);

@@ -27,6 +27,8 @@ public abstract class ConnectedCluster extends ProcessCluster {
   private final List<String> program;
   private boolean hasEnded;
 
+  /// Prepares a cluster without starting its nodes.
+  ///
   /// @param name the cluster's name in messages
   /// @param program the command line of a node, without flags
   protected ConnectedCluster(
@@ -69,7 +71,7 @@ public abstract class ConnectedCluster extends ProcessCluster {
     return channels.get(node);
   }
 
-  /// The stub for [#status].
+  /// Returns the gRPC stub with which [#status] calls a node.
   protected MaintenanceBlockingStub maintenance(int node) {
     return MaintenanceGrpc.newBlockingStub(channel(node)).withDeadlineAfter(2, TimeUnit.SECONDS);
   }
@@ -144,7 +146,7 @@ public abstract class ConnectedCluster extends ProcessCluster {
     try {
       Runtime.getRuntime().removeShutdownHook(atEnd);
     } catch (IllegalStateException e) {
-      // The process is already stopping, and runs the hook.
+      // The process is already stopping, so the shutdown hook runs and cannot be removed.
     }
     channels.forEach(ManagedChannel::shutdownNow);
   }

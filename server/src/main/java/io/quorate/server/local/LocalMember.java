@@ -14,7 +14,9 @@ public record LocalMember(String name, String host, int clientPort, int peerPort
     this(name, host, clientPort, peerPort, false);
   }
 
-  /// @param number from 1 on
+  /// Returns a member on 127.0.0.1 whose name is `n` and its number.
+  ///
+  /// @param number the number of the member, starting at 1
   public static LocalMember onLoopback(int number, int clientPort, int peerPort) {
     return new LocalMember("n" + number, "127.0.0.1", clientPort, peerPort);
   }
@@ -73,7 +75,7 @@ public record LocalMember(String name, String host, int clientPort, int peerPort
 
   /// The flags with which this member joins a running cluster.
   ///
-  /// @param cluster includes this member
+  /// @param cluster all members of the cluster, including this one
   public List<String> joinFlags(List<LocalMember> cluster, String token, Path data) {
     var flags = flags(cluster, token, data);
     flags.add("--initial-cluster-state=existing");

@@ -21,6 +21,8 @@ public final class NodeProcess {
     this.log = log;
   }
 
+  /// Starts the node as a child process.
+  ///
   /// @param program the command line without flags
   public void start(List<String> program, List<String> flags) throws IOException {
     if (isAlive()) {

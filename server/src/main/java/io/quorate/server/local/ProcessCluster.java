@@ -92,7 +92,7 @@ public class ProcessCluster implements AutoCloseable {
           return OptionalInt.of(node);
         }
       } catch (StatusRuntimeException e) {
-        // The node is starting or stopping.
+        // The node does not answer because it is starting or stopping, so it is skipped.
       }
     }
     return OptionalInt.empty();

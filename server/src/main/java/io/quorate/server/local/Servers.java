@@ -3,7 +3,7 @@ package io.quorate.server.local;
 import io.quorate.server.Server;
 import java.util.Collection;
 
-/// Nodes that share this process.
+/// Operations on several nodes that run in this process.
 public final class Servers {
   private Servers() {}
 

@@ -32,14 +32,18 @@ public final class ActivityRecorder {
 
   private boolean isMeasuring;
 
-  /// @param background asks the operating system, because a failing disk may not answer
+  /// Creates the recorder for a node.
+  ///
+  /// @param background the worker that queries the operating system, because a failing disk may not
+  ///   answer
   public ActivityRecorder(ServerConfig config, RpcCounters calls, Worker background) {
     this.config = config;
     this.calls = calls;
     this.background = background;
   }
 
-  /// Records until the loop ends. Called when all methods have their counters.
+  /// Starts recording, which continues until the loop ends. Called once all API methods have their
+  /// counters.
   public void startOn(ScheduledExecutorService loop) {
     loop.execute(this::measureResources);
     var _ =
@@ -80,7 +84,7 @@ public final class ActivityRecorder {
         .build();
   }
 
-  /// An encoded [NodeActivity].
+  /// Returns the recent requests and the resources of the node as an encoded [NodeActivity].
   public Bytes report() {
     long now = System.nanoTime();
     return Bytes.of(

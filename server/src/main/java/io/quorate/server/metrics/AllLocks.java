@@ -7,7 +7,8 @@ import java.util.List;
 final class AllLocks {
   private final List<LockCounts> groups = new ArrayList<>();
 
-  /// The locks that deleted groups had lost. The total of a counter must not decrease.
+  /// The number of locks that were lost in groups that have since been deleted. It is kept because
+  /// the total of a counter must not decrease.
   private long lostInDeleted;
 
   void add(LockCounts group) {
@@ -21,16 +22,17 @@ final class AllLocks {
     }
   }
 
-  /// See [LockCounts#held].
+  /// Returns the number of held locks in all groups. See [LockCounts#held].
   int held() {
     return groups.stream().mapToInt(LockCounts::held).sum();
   }
 
-  /// See [LockCounts#waiters].
+  /// Returns the number of keys that wait for a lock in all groups. See [LockCounts#waiters].
   long waiters() {
     return groups.stream().mapToLong(LockCounts::waiters).sum();
   }
 
+  /// Returns how many locks were lost through expired leases in all groups, including deleted ones.
   /// See [LockCounts#lost].
   long lost() {
     return lostInDeleted + groups.stream().mapToLong(LockCounts::lost).sum();

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class CommandCounts implements CommandObserver {
   /// Receives the durations of one kind of command.
   interface Visitor {
+    /// Receives the durations of either the successful or the failed commands of one kind.
+    ///
     /// @param success whether the commands succeeded
     void visit(CommandType type, boolean success, DurationHistogram times);
   }
@@ -40,6 +42,8 @@ final class CommandCounts implements CommandObserver {
   private long changedBefore;
   private long startNanos;
 
+  /// Starts to count and time the commands of a store.
+  ///
   /// @param allLocks counts the locks of this store until it is deleted
   /// @param slowApply a command that takes longer counts as slow (etcd-F6)
   CommandCounts(KvStore store, AllLocks allLocks, Duration slowApply) {
@@ -68,12 +72,12 @@ final class CommandCounts implements CommandObserver {
     }
   }
 
-  /// Commands that took longer than `--warning-apply-duration`.
+  /// The number of commands that took longer than `--warning-apply-duration`.
   long slow() {
     return slow;
   }
 
-  /// Transactions that changed more than one key.
+  /// The number of transactions that changed more than one key.
   long transactions() {
     return transactions;
   }

@@ -18,13 +18,14 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /// The metrics with a series for each group. They name groups and users, so only the listeners of
-/// `--listen-metrics-urls` serve them. The owner of a group does not need access to those.
+/// `--listen-metrics-urls` serve them. The owner of a group does not need access to those
+/// listeners.
 public final class GroupMetrics {
   /// The number of groups that get series of their own. The oldest groups are chosen, so that a
   /// group keeps its series while it exists.
   static final int MAX_GROUPS = 250;
 
-  /// The label of the sums of all further groups. No group has this name.
+  /// The label of the series that sums up all groups beyond [#MAX_GROUPS]. No group has this name.
   static final String OTHERS = "(others)";
 
   private static final List<String> LABELS = List.of("group", "owner");
@@ -32,7 +33,9 @@ public final class GroupMetrics {
   private final NodeMetrics metrics = new NodeMetrics();
   private final Optional<ServiceWiring> groups;
 
-  /// @param groups empty if the node is out of service
+  /// Registers the metrics of the groups.
+  ///
+  /// @param groups the services of the node's groups; empty if the node is out of service
   public GroupMetrics(Optional<ServiceWiring> groups) {
     this.groups = groups;
     metrics
@@ -152,7 +155,8 @@ public final class GroupMetrics {
                 tree -> (double) value.applyAsLong(tree)));
   }
 
-  /// A quota as a metric. No limit is shown as infinity, because dashboards divide by the quota.
+  /// Converts a quota to the value of a metric. An unlimited quota is shown as infinity, because
+  /// dashboards divide by the quota.
   static double quota(long bytes) {
     return bytes < 0 ? Double.POSITIVE_INFINITY : (double) bytes;
   }

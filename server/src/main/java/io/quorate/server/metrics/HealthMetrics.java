@@ -3,7 +3,7 @@ package io.quorate.server.metrics;
 import io.quorate.server.http.HealthCounts;
 import java.util.List;
 
-/// Results of health probes (etcd-P2, P3).
+/// Metrics for the results of health probes (etcd-P2, P3).
 final class HealthMetrics {
   private HealthMetrics() {}
 

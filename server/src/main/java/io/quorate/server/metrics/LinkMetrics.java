@@ -7,7 +7,8 @@ import io.quorate.server.net.NettyNetwork;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// Traffic between nodes (etcd-P2, P3, P4, P7), and how this node compares with the others.
+/// Metrics for the traffic between nodes (etcd-P2, P3, P4, P7), and for how this node compares with
+/// the other nodes.
 final class LinkMetrics {
   private final NodeMetrics metrics;
   private final NettyNetwork network;

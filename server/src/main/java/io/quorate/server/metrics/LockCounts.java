@@ -21,7 +21,7 @@ final class LockCounts implements WriteObserver {
   private static final Bytes LOCKS = Bytes.utf8("quorate/lock/");
   private static final KeyRange ALL_LOCKS = KeyRange.of(LOCKS, Bytes.utf8("quorate/lock0"));
 
-  /// The last part of a read lock's key begins with this.
+  /// The prefix of the last segment of a read lock's key.
   private static final Bytes SHARED = Bytes.utf8("read-");
 
   /// The keys of locks that one write changed.
@@ -57,7 +57,9 @@ final class LockCounts implements WriteObserver {
     return lost;
   }
 
-  /// @param expiry whether the next command expires leases
+  /// Notes whether the command that is about to be applied expires leases.
+  ///
+  /// @param expiry true for a command that expires leases
   void onCommand(boolean expiry) {
     isExpiry = expiry;
   }
@@ -102,7 +104,10 @@ final class LockCounts implements WriteObserver {
     readAll(false);
   }
 
-  /// @param afterExpiry whether the holders that are gone have lost their locks
+  /// Rebuilds the counts by reading all keys of locks from the store.
+  ///
+  /// @param afterExpiry whether the read follows an expiry of leases, so that holders that are gone
+  ///   count as having lost their locks
   private void readAll(boolean afterExpiry) {
     int read = ++reads;
     pending = new ArrayList<>();
@@ -167,7 +172,7 @@ final class LockCounts implements WriteObserver {
     queues.computeIfPresent(directory(key), (_, queue) -> queue.remove(key) ? null : queue);
   }
 
-  /// The key up to its last slash.
+  /// Returns a key up to and including its last slash, which identifies the key's lock.
   private static Bytes directory(Bytes key) {
     int end = key.length();
     while (key.at(end - 1) != '/') {
@@ -189,11 +194,14 @@ final class LockCounts implements WriteObserver {
       return isShared ? shared : exclusive;
     }
 
-    /// A put of an existing key does not change its place.
+    /// Adds a key to the lock's queue. A put of an existing key does not change its place in the
+    /// queue.
     void add(Bytes key, long revision) {
       keys(isShared(key)).putIfAbsent(key, revision);
     }
 
+    /// Removes a key from the lock's queue.
+    ///
     /// @return whether the queue is empty now
     boolean remove(Bytes key) {
       keys(isShared(key)).remove(key);
@@ -220,7 +228,8 @@ final class LockCounts implements WriteObserver {
       return keys.size() - keys.values().stream().takeWhile(created -> created <= last).count();
     }
 
-    /// The highest create revision with which a key of this kind holds the lock. Later keys wait.
+    /// The highest create revision with which a shared or an exclusive key holds the lock. Later
+    /// keys wait.
     private long lastHolder(boolean isShared) {
       return isShared ? first(exclusive) : Math.min(first(exclusive), first(shared));
     }

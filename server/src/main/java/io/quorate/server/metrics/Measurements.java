@@ -18,12 +18,14 @@ public final class Measurements {
   private Optional<CommandCounts> commands = Optional.empty();
   private long lateHeartbeats;
 
+  /// Creates the counters and timers of a node.
+  ///
   /// @param slowApply a command that takes longer counts as slow
   public Measurements(Duration slowApply) {
     this.slowApply = slowApply;
   }
 
-  /// Observes the store of a group, before it applies a command.
+  /// Starts to observe the store of a group. Call it before the store applies a command.
   public void observe(int group, KvStore store) {
     var counts = new CommandCounts(store, locks, slowApply);
     if (group == Node.DEFAULT_GROUP) {
@@ -36,7 +38,7 @@ public final class Measurements {
     lateHeartbeats++;
   }
 
-  /// Where the groups report their durations.
+  /// Returns the receivers to which the groups report their durations and log lines.
   ///
   /// @param info takes log lines about normal operation
   /// @param slowCalls takes log lines about slow calls
@@ -57,7 +59,7 @@ public final class Measurements {
     return locks;
   }
 
-  /// The commands of the group `default`; empty if its store could not be opened.
+  /// The counts of the commands of the group `default`; empty if its store could not be opened.
   Optional<CommandCounts> commands() {
     return commands;
   }

@@ -16,20 +16,24 @@ import java.util.function.Supplier;
 
 /// The metrics of one node. Values are read at each scrape.
 ///
-/// Metrics with the meaning of etcd's have etcd's names, so that dashboards for etcd work. Others
-/// begin with `quorate_`. Prometheus's library appends `_total` to the names of counters, so
-/// counters that have another name in etcd are registered as gauges.
+/// A metric that means the same as one of etcd's has etcd's name, so that dashboards for etcd work.
+/// Other names begin with `quorate_`. Prometheus's library appends `_total` to the names of
+/// counters, so counters that have another name in etcd are registered as gauges.
 public final class NodeMetrics {
   private final PrometheusRegistry registry = new PrometheusRegistry();
 
   /// Receives the values of one metric.
   public interface Values {
+    /// Adds the value of one series of the metric.
+    ///
     /// @param labels label values in the order of the label names
     void add(double value, String... labels);
   }
 
   /// Receives the histograms of one metric.
   public interface Histograms {
+    /// Adds the histogram of one series of the metric.
+    ///
     /// @param labels label values in the order of the label names
     void add(DurationHistogram times, String... labels);
   }
@@ -43,6 +47,8 @@ public final class NodeMetrics {
     return gauges(name, help, List.of(label), values -> values.add(1, value.get()));
   }
 
+  /// Registers a gauge that has one series for each combination of label values.
+  ///
   /// @param labels label names
   public NodeMetrics gauges(String name, String help, List<String> labels, Consumer<Values> read) {
     GaugeWithCallback.builder()
@@ -58,6 +64,8 @@ public final class NodeMetrics {
     return counters(name, help, List.of(), values -> values.add(value.getAsDouble()));
   }
 
+  /// Registers a counter that has one series for each combination of label values.
+  ///
   /// @param labels label names
   public NodeMetrics counters(
       String name, String help, List<String> labels, Consumer<Values> read) {
@@ -74,6 +82,8 @@ public final class NodeMetrics {
     return histograms(name, help, List.of(), histograms -> histograms.add(times.get()));
   }
 
+  /// Registers a histogram that has one series for each combination of label values.
+  ///
   /// @param labels label names
   public NodeMetrics histograms(
       String name, String help, List<String> labels, Consumer<Histograms> read) {

@@ -62,7 +62,7 @@ public final class ProcessFacts {
         .gauge("jvm_heap_committed_bytes", "Committed heap in bytes.", () -> heap().getCommitted());
   }
 
-  /// 0 if unknown.
+  /// Returns the resident memory of the process in bytes, or 0 if it is unknown.
   static long residentBytes() {
     return (long) (kib("VmRSS") * KIB);
   }
@@ -110,7 +110,8 @@ public final class ProcessFacts {
         .orElse(0);
   }
 
-  /// The kernel prints the names of the counters in one line and the values in the next.
+  /// Reads a network counter from `/proc`. The kernel prints the names of the counters in one line
+  /// and the values in the next.
   private static double ofNetwork(String counter) {
     var rows = lines(NETWORK).filter(line -> line.startsWith("IpExt:")).toList();
     if (rows.size() < 2) {
@@ -120,7 +121,7 @@ public final class ProcessFacts {
     return column < 0 ? 0 : Double.parseDouble(rows.get(1).split(" ", -1)[column]);
   }
 
-  /// The lines of a file; empty if it cannot be read. Its metrics are then 0.
+  /// The lines of a file; empty if it cannot be read. The metrics from that file are then 0.
   private static Stream<String> lines(Path file) {
     try {
       return Files.readAllLines(file).stream();

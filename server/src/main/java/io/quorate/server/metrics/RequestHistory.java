@@ -7,7 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/// The rates and latencies of the last minutes, from readings of counters that only grow.
+/// The rates and latencies of requests in the last minutes, computed from readings of counters that
+/// only grow.
 final class RequestHistory {
   static final int KEPT = 150;
 
@@ -59,7 +60,8 @@ final class RequestHistory {
             .build();
   }
 
-  /// The duration of the request with a rank, interpolated within its bucket.
+  /// Returns the duration in microseconds of the request that has the given rank among those
+  /// between two readings. The value is interpolated within its histogram bucket.
   private static int micros(DurationHistogram before, DurationHistogram after, double rank) {
     double left = rank;
     long low = 0;

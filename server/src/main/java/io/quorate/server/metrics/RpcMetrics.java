@@ -14,6 +14,8 @@ final class RpcMetrics {
 
   private RpcMetrics() {}
 
+  /// Registers the metrics of client calls.
+  ///
   /// @param extensive whether to add durations by method
   static void addTo(NodeMetrics metrics, RpcCounters calls, boolean extensive) {
     perMethod(

@@ -25,6 +25,8 @@ final class StoreMetrics {
     this.measured = sources.measurements();
   }
 
+  /// Registers the metrics of store, watches, leases and locks.
+  ///
   /// @param quota storage size in bytes from which writes are refused; negative for no limit
   static void addTo(NodeMetrics metrics, ServerMetrics.Sources sources, long quota) {
     var store = new StoreMetrics(metrics, sources);

@@ -74,7 +74,7 @@ final class Accepted extends ChannelInboundHandlerAdapter implements Network.Gre
   @Override
   public void accept(long node, Bytes answer) {
     if (!context().channel().isActive()) {
-      return; // the link was closed while the answer waited for the disk
+      return; // The link was closed while the answer to its hello waited for the disk.
     }
     from = node;
     counts = network.counts(node);
@@ -123,7 +123,8 @@ final class Accepted extends ChannelInboundHandlerAdapter implements Network.Gre
   public void exceptionCaught(ChannelHandlerContext failing, Throwable cause) {
     var source = failing.channel().remoteAddress();
     if (cause instanceof IOException) {
-      // A node that stops with unread data resets its connections. That is no invalid frame.
+      // A node that stops with unread data resets its connections, so an I/O error does not count
+      // as an invalid frame.
       LOG.debug("the peer link from {} failed", source, cause);
     } else {
       LOG.warn("closed the peer link from {}: {}", source, cause.getMessage());

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /// delay when the link breaks. Tries the node's URLs in turn, and all addresses of each.
 ///
 /// DNS may answer with a node's former address for some time after the node has moved. So if the
-/// node has opened a link to this one, the source of that link counts as one more address of its
-/// host name. TLS and the hello verify the node there as anywhere else.
+/// other node has opened a link to this node, the source of that link counts as one more address of
+/// its host name. TLS and the hello verify the node at that address as at any other.
 final class Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
   private static final long FIRST_DELAY_MILLIS = 5;
@@ -47,8 +47,8 @@ final class Dialer {
   /// cluster.
   private static final long LAST_DELAY_MILLIS = 500;
 
-  /// A new link begins with a shorter interval between its pings, because the first answers of a
-  /// new process are slow.
+  /// The first interval between the pings of a new link. It is shorter than the regular interval,
+  /// because the first answers of a new process are slow.
   private static final long FIRST_PING_NANOS = 16_000_000;
 
   private final long node;
@@ -65,12 +65,13 @@ final class Dialer {
   private int at;
   private int refusals;
 
-  /// The attempts in a row that have failed, and why the last one did.
+  /// The number of consecutive failed attempts to connect, and why the last one failed.
   private int failures;
 
   private String lastFailure = "";
 
-  /// Which address of the present URL is tried, and how many it has.
+  /// The index of the address being tried among those of the current URL, and how many addresses
+  /// that URL has.
   private int addressAt;
 
   private int addressCount = 1;
@@ -182,7 +183,8 @@ final class Dialer {
       return;
     }
     if (!isGuess && !(dialing.cause() instanceof ConnectTimeoutException)) {
-      // The address is cut from the message of the cause, because the text below already names it.
+      // The address is cut from the message of the cause, because the text that is reported below
+      // already names it.
       var why =
           String.valueOf(dialing.cause().getMessage())
               .replaceFirst(".*failed[^:]*: ", "")
@@ -200,8 +202,8 @@ final class Dialer {
     dialNext();
   }
 
-  /// Counts a failed attempt, and logs repeated failures. That is no warning, because each restart
-  /// of the other node causes it.
+  /// Counts a failed attempt to connect, and logs repeated failures. They are not logged as a
+  /// warning, because each restart of the other node causes them.
   private void onFailure(String why) {
     lastFailure = why;
     if (++failures == Setbacks.NOTABLE_FAILURES) {
@@ -228,7 +230,8 @@ final class Dialer {
         .formatted(network.nameOf(node), where);
   }
 
-  /// Why there is no link; empty if there is one, or if few attempts have failed.
+  /// Returns why there is no link to the node. The result is empty if there is a link, or if only a
+  /// few attempts have failed.
   Optional<String> trouble() {
     if (ready != null || (silent.isEmpty() && failures < Setbacks.NOTABLE_FAILURES)) {
       return Optional.empty();
@@ -266,7 +269,8 @@ final class Dialer {
     }
   }
 
-  /// Tries these addresses from the next attempt on. An open link stays.
+  /// Sets the node's addresses, which are tried from the next connection attempt on. An open link
+  /// stays.
   void moveTo(List<Endpoint> now) {
     if (!now.equals(addresses)) {
       addresses = now;
@@ -331,7 +335,9 @@ final class Dialer {
         delay = FIRST_DELAY_MILLIS;
         ping(context);
       } else {
-        failures = 0; // the node reports a refusal itself
+        // The node did not accept the answer to its hello. This does not count as a failed attempt,
+        // because the node reports a refusal itself.
+        failures = 0;
         delay = LAST_DELAY_MILLIS;
         context.close();
       }
@@ -370,7 +376,9 @@ final class Dialer {
 
     private void pong(ChannelHandlerContext context, Bytes frame) {
       if (pinged.isEmpty() || frame.length() > 0) {
-        context.close(); // after the hello, only the connecting side sends
+        // After the hello, only the connecting side sends, so any frame other than the answer to a
+        // ping closes the link.
+        context.close();
         return;
       }
       long now = System.nanoTime();
@@ -436,7 +444,8 @@ final class Dialer {
     return lag.nanos(now);
   }
 
-  /// See [Network#unacknowledgedNanos]. Only epoll can tell.
+  /// Returns for how long the other host has acknowledged none of the TCP data that were sent to
+  /// it; see [Network#unacknowledgedNanos]. Only epoll can tell, so the result is 0 without it.
   long unacknowledgedNanos() {
     if (!(ready instanceof EpollSocketChannel channel) || !channel.isActive()) {
       return 0;

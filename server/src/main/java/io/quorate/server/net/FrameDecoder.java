@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
 final class FrameDecoder extends ByteToMessageDecoder {
   private static final int HELLO_BYTES = 16 << 10;
 
-  /// A frame no longer counts as arriving after this time without a byte of it. It is below the
-  /// usual election timeout, because an election waits while a frame of the leader arrives.
+  /// The time without a new byte after which a partly received frame no longer counts as arriving.
+  /// It is below the usual election timeout, because an election waits while a frame of the leader
+  /// arrives.
   private static final long STALL_NANOS = 700_000_000;
 
   private int limit = HELLO_BYTES;
 
-  /// The frame that is arriving. It takes its bytes at once, so that they are not collected in a
-  /// growing buffer first.
+  /// The array for the frame that is arriving. Bytes are copied into it as soon as they come, so
+  /// that they are not collected in a growing buffer first.
   private byte @Nullable [] frame;
 
   private int filled;

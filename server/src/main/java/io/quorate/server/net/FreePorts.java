@@ -21,7 +21,8 @@ public final class FreePorts {
   private static final int FIRST = 16_000;
   private static final int BLOCKS = 160;
 
-  /// A process that has used this many blocks begins with its first one again.
+  /// The maximum number of port blocks that a process claims. After it has used them all, it begins
+  /// with its first block again.
   private static final int MAX_CLAIMS = 20;
 
   private static final FreePorts OF_THIS_PROCESS = new FreePorts();

@@ -4,7 +4,7 @@ import io.quorate.node.DurationHistogram;
 
 /// Counts the traffic between this node and another one. Used only on the loop.
 public final class LinkCounts {
-  // Buckets from 0.1 ms (etcd-P4).
+  // The histogram of round trips has buckets from 0.1 ms upwards (etcd-P4).
   private final DurationHistogram roundTrips = new DurationHistogram(100_000, 16);
   private long sentBytes;
   private long receivedBytes;

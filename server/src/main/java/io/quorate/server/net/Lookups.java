@@ -21,6 +21,8 @@ final class Lookups extends DefaultNameResolver {
   /// Running lookups by name. Used on the loop.
   private final Map<String, Promise<List<InetAddress>>> underWay = new HashMap<>();
 
+  /// Creates a resolver whose lookups time out after `patienceMillis`.
+  ///
   /// @param loop the loop of the callers
   Lookups(EventExecutor loop, long patienceMillis) {
     super(loop);

@@ -28,7 +28,8 @@ final class Question extends ChannelInboundHandlerAdapter {
     this.then = then;
   }
 
-  /// Failures are not reported, because the node repeats its question.
+  /// Resolves the URL, and sends the request there. Failures are not reported, because the node
+  /// repeats its question.
   void send(Endpoint url) {
     network
         .lookUp(url)

@@ -2,8 +2,8 @@ package io.quorate.server.net;
 
 import java.util.ArrayDeque;
 
-/// The round trip of an idle link, from its pings: the shortest of the recent ones. So a pause of a
-/// node does not count as distance. Neither does a queue, because a ping on a busy link can only
+/// Estimates the round-trip time of an idle link as the shortest of its recent pings. So a pause of
+/// a node does not count as distance. Neither does a queue, because a ping on a busy link can only
 /// lower the result.
 ///
 /// If the nodes lack CPU time, even the shortest ping is late. The times of such pings vary widely,
@@ -19,6 +19,8 @@ final class RoundTrip {
   private long nanos;
   private long carriedBefore;
 
+  /// Records the time that a ping took.
+  ///
   /// @param carriedBytes the traffic so far, in both directions
   void onPing(long tookNanos, long carriedBytes) {
     boolean isIdle = carriedBytes - carriedBefore < IDLE_BYTES;
@@ -41,7 +43,7 @@ final class RoundTrip {
     }
   }
 
-  /// 0 before the first ping.
+  /// Returns the estimated round-trip time in nanoseconds, or 0 before the first ping.
   long nanos() {
     return nanos;
   }

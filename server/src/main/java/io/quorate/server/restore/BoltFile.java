@@ -18,8 +18,8 @@ final class BoltFile {
   static final int MAGIC = 0xED0CDAED;
   static final int VERSION = 2;
 
-  /// A page begins with its number (8 bytes), type (2), number of elements (2) and number of
-  /// further pages (4).
+  /// The size of a page header. A page begins with its number (8 bytes), type (2), number of
+  /// elements (2) and number of further pages (4).
   static final int HEADER = 16;
 
   static final int BRANCH = 1;
@@ -27,7 +27,8 @@ final class BoltFile {
   static final int ELEMENT = 16;
   static final int BUCKET_FLAG = 1;
 
-  /// A bucket's value begins with its root page and a sequence number.
+  /// The size of a bucket's header. A bucket's value begins with its root page and a sequence
+  /// number.
   static final int BUCKET_HEADER = 16;
 
   /// The part of a meta page that its checksum covers.
@@ -42,7 +43,7 @@ final class BoltFile {
   /// into the heap of the `quorate` command.
   private static final int MAX_VALUE = 32 << 20;
 
-  /// What [#walked] reaches at the end of a bucket.
+  /// The value that the progress estimate [#walked] reaches at the end of a bucket.
   static final long WHOLE = 1L << 40;
 
   /// Receives the entries of a bucket in the order of their keys.
@@ -60,9 +61,11 @@ final class BoltFile {
   private final Meta meta;
   private long walked;
 
-  /// @param length of the data, without a checksum after them
-  /// @throws MalformedException if the file is cut, or a meta page is damaged. The other meta page
-  ///   would not do, because it may lack the last writes
+  /// Opens a bbolt file, and reads its meta pages.
+  ///
+  /// @param length the length of the data, without a checksum that follows them
+  /// @throws MalformedException if the file is truncated, or a meta page is damaged. The other meta
+  ///   page is no substitute, because it may lack the last writes
   BoltFile(SeekableByteChannel file, long length) throws IOException, MalformedException {
     this.file = file;
     var first = metaAt(0);
@@ -78,7 +81,7 @@ final class BoltFile {
     }
   }
 
-  /// Whether a file begins like one of bbolt.
+  /// Whether a file begins like a bbolt file.
   static boolean begins(SeekableByteChannel file) throws IOException {
     return begins(read(file, 0, (int) Math.min(file.size(), HEADER + 4)));
   }
@@ -149,7 +152,7 @@ final class BoltFile {
     if (root != 0) {
       walk.page(root, Bytes.EMPTY, null, 0, WHOLE);
     } else {
-      // A small bucket has its only leaf inside the value.
+      // A small bucket has no page of its own: its only leaf is stored inside the bucket's value.
       var leaf = bucket.from(BUCKET_HEADER);
       walk.leaf(new Node("the bucket " + name, leaf, 0, leaf.length()), Bytes.EMPTY, null);
     }
@@ -164,6 +167,8 @@ final class BoltFile {
       this.visitor = visitor;
     }
 
+    /// Visits the subtree whose root is the given page.
+    ///
     /// @param share the part of [#WHOLE] that this subtree stands for
     void page(long number, Bytes from, @Nullable Bytes to, int depth, long share)
         throws IOException, MalformedException {
@@ -187,7 +192,8 @@ final class BoltFile {
       }
     }
 
-    /// An element has the offset of its key (4 bytes), the key's size (4) and the child's page (8).
+    /// Visits the children of a branch page. Each element of the page has the offset of its key (4
+    /// bytes), the key's size (4) and the child's page (8).
     private void branch(Node node, Bytes from, @Nullable Bytes to, int depth, long share)
         throws IOException, MalformedException {
       int count = node.begin(BRANCH, from, to);
@@ -206,7 +212,8 @@ final class BoltFile {
       page(element.getLong(8), key, to, depth + 1, share / count);
     }
 
-    /// An element has flags, the offset of its key, and the sizes of key and value, 4 bytes each.
+    /// Visits the entries of a leaf page. Each element of the page has flags, the offset of its
+    /// key, and the sizes of key and value, 4 bytes each.
     void leaf(Node node, Bytes from, @Nullable Bytes to) throws IOException, MalformedException {
       int count = node.begin(LEAF, from, to);
       for (int index = 0; index < count; index++) {
@@ -232,7 +239,9 @@ final class BoltFile {
     private Bytes from = Bytes.EMPTY;
     private @Nullable Bytes to;
 
-    /// @param start the first bytes; the others are read from the file when they are needed
+    /// Creates the reader for a branch or leaf at a position in the file.
+    ///
+    /// @param start the first bytes of the node; the rest is read from the file when it is needed
     Node(String name, Bytes start, long position, long length) {
       this.name = name;
       this.start = start;
@@ -240,6 +249,8 @@ final class BoltFile {
       this.length = length;
     }
 
+    /// Checks the type in the header of a branch or leaf, and prepares to read its keys.
+    ///
     /// @return the number of elements
     int begin(int type, Bytes firstKey, @Nullable Bytes endKey)
         throws IOException, MalformedException {
@@ -258,7 +269,9 @@ final class BoltFile {
       return numbers(at(HEADER + (long) index * ELEMENT, ELEMENT));
     }
 
-    /// @param offset counts from the start of the element
+    /// Reads the key of an element, and checks its position, size and order.
+    ///
+    /// @param offset the offset of the key, counted from the start of the element
     Bytes key(int index, int offset, int size) throws IOException, MalformedException {
       long claimed = HEADER + (long) index * ELEMENT + Integer.toUnsignedLong(offset);
       if (claimed != next || size < 1 || size > MAX_KEY) {
@@ -307,7 +320,9 @@ final class BoltFile {
         .order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /// @throws EOFException if the file ends before
+  /// Reads exactly `size` bytes at a position of the file.
+  ///
+  /// @throws EOFException if the file ends before all bytes are read
   static Bytes read(SeekableByteChannel file, long position, int size) throws IOException {
     var buffer = ByteBuffer.allocate(size);
     file.position(position);

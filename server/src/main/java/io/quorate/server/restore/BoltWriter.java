@@ -26,8 +26,8 @@ final class BoltWriter {
   private static final int META_TYPE = 4;
   private static final int META_PAGES = 2;
 
-  /// Says that the file has no list of free pages. bbolt then finds them by walking the trees, as
-  /// in etcd's own files.
+  /// The value in a meta page that says that the file has no list of free pages. bbolt then finds
+  /// them by walking the trees, as in etcd's own files.
   private static final long NO_FREELIST = -1;
 
   /// A leaf grows by further pages until it wastes at most this many bytes, or has [#LARGE_LEAF]
@@ -52,6 +52,8 @@ final class BoltWriter {
   private final TreeMap<Bytes, Tree> buckets = new TreeMap<>();
   private long pages = META_PAGES;
 
+  /// Creates a writer for a new bbolt file.
+  ///
   /// @param file an empty file
   BoltWriter(SeekableByteChannel file) {
     this.file = file;
@@ -74,7 +76,7 @@ final class BoltWriter {
       var page = page(number, META_TYPE, 0, PAGE);
       page.putInt(BoltFile.MAGIC).putInt(BoltFile.VERSION).putInt(PAGE).putInt(0);
       page.putLong(root).putLong(0).putLong(NO_FREELIST).putLong(pages);
-      page.putLong(number); // the transaction, whose parity names its meta page
+      page.putLong(number); // the transaction id, whose parity selects its meta page
       page.putLong(BoltFile.fnv1a(copy(page, HEADER, META)));
       write(number, page);
     }
@@ -95,7 +97,9 @@ final class BoltWriter {
       this.flags = flags;
     }
 
-    /// @param key greater than all earlier keys
+    /// Appends an entry to the tree.
+    ///
+    /// @param key a key that is greater than all earlier keys
     void put(Bytes key, Bytes value) throws IOException {
       require(key.compareTo(lastKey) > 0, "the key %s does not follow %s", key, lastKey);
       lastKey = key;
@@ -122,7 +126,9 @@ final class BoltWriter {
       }
     }
 
-    /// @return the root page
+    /// Writes the unfinished nodes of the tree.
+    ///
+    /// @return the number of the root page
     private long finish() throws IOException {
       var top = writeNode(LEAF, leaf);
       for (int level = 0; level < branches.size(); level++) {
@@ -132,9 +138,9 @@ final class BoltWriter {
       return top.child;
     }
 
-    /// Moves the elements from the list to new pages.
+    /// Writes the elements of a leaf or branch to new pages, and removes them from the list.
     ///
-    /// @return the element for the parent
+    /// @return the element with which the parent refers to the new node
     private Element writeNode(int type, List<Element> elements) throws IOException {
       long number = pages;
       var node = page(number, type, elements.size(), sizeOf(elements));
@@ -164,7 +170,8 @@ final class BoltWriter {
     return HEADER + elements.stream().mapToInt(Element::size).sum();
   }
 
-  /// Whole pages for `size` bytes, positioned after their header.
+  /// Returns a buffer of whole pages with room for `size` bytes. The page header is filled in, and
+  /// the buffer is positioned after it.
   private static ByteBuffer page(long number, int type, int elements, int size) {
     int count = Math.ceilDiv(size, PAGE);
     return buffer(count * PAGE)

@@ -29,7 +29,7 @@ import java.util.Set;
 public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progress) {
   private static final String LIST = "groups.txt";
 
-  /// Marks a directory whose snapshots are being saved.
+  /// The name of the marker file of a directory whose snapshots are still being saved.
   private static final String UNFINISHED = LIST + ".part";
 
   private static final String SNAPSHOT = ".db";
@@ -48,7 +48,8 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     if (earlier.stream().anyMatch(group::equalsIgnoreCase)) {
       return suffixed;
     }
-    Files.deleteIfExists(suffixed); // An unfinished save may have left it.
+    // An unfinished save may have left a file with the suffixed name.
+    Files.deleteIfExists(suffixed);
     return directory.resolve(group + SNAPSHOT);
   }
 
@@ -84,7 +85,8 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
       }
     }
     var taken = ExclusiveFile.take(marker, directory);
-    if (Files.exists(directory.resolve(LIST))) { // another save has just finished
+    if (Files.exists(directory.resolve(LIST))) {
+      // Another save has just finished in this directory.
       try (taken) {
         taken.delete();
       }
@@ -110,7 +112,7 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
         Files.delete(directory);
       }
     } catch (DirectoryNotEmptyException e) {
-      // Another save has begun there.
+      // Another save has begun in the directory, so it stays.
     }
   }
 
@@ -120,7 +122,7 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
 
   /// Completes a directory of snapshots.
   ///
-  /// @param marker from [#prepare]
+  /// @param marker the marker file that [#prepare] has returned
   /// @param sums the SHA-256 of each snapshot by the name of its group, with `default` first
   public static void complete(Path directory, ExclusiveFile marker, Map<String, String> sums)
       throws IOException {
@@ -130,17 +132,17 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     while (bytes.hasRemaining()) {
       marker.channel().write(bytes);
     }
-    // The list must not become durable before the names of the snapshots.
+    // The list of groups must not become durable before the file names of the snapshots.
     Directories.force(directory);
     forceEntry(marker.moveTo(directory.resolve(LIST)));
   }
 
-  /// Makes the name of a file durable, and all others in its directory.
+  /// Makes the name of a file durable, and all other names in its directory.
   public static void forceEntry(Path file) throws IOException {
     Directories.force(file.toRealPath().resolveSibling("."));
   }
 
-  /// Whether there is a file for each group.
+  /// Whether this snapshot is a directory with a file for each group, and not a single file.
   public boolean coversAllGroups() {
     return Files.isDirectory(path);
   }

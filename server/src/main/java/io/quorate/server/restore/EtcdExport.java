@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// Converts a snapshot of Quorate to one of etcd ([EtcdSnapshot]) while it arrives. Memory does not
 /// grow with the keys and leases.
 ///
-/// The file has no storage version, like one of etcd before 3.6. A later etcd adds its own.
+/// The exported file has no storage version, like a snapshot of etcd before 3.6. A later etcd adds
+/// its own version.
 public final class EtcdExport {
-  /// etcd's tools expect these buckets, and fill them for the new cluster.
+  /// The buckets that describe the cluster. etcd's tools expect them, and fill them for the new
+  /// cluster.
   private static final List<String> CLUSTER_BUCKETS =
       List.of("alarm", "cluster", "members", "members_removed");
 
@@ -43,6 +45,8 @@ public final class EtcdExport {
   private boolean hasBegun;
   private long lastRevision = 1;
 
+  /// Starts an export into a file.
+  ///
   /// @param file an empty file, open for reading and writing
   public EtcdExport(SeekableByteChannel file) {
     this.file = file;
@@ -68,7 +72,8 @@ public final class EtcdExport {
   /// Completes the file. Its checksum needs a second pass, because its first pages are written
   /// last.
   ///
-  /// @param ofGroup the users for a group that has none of its own; null for those of the snapshot
+  /// @param ofGroup the users to export for a group that has none of its own; null to export the
+  ///   users of the snapshot
   /// @throws MalformedException if Quorate's snapshot is incomplete
   public Result finish(StoreImport.@Nullable Users ofGroup, Progress progress)
       throws IOException, MalformedException {
@@ -131,7 +136,8 @@ public final class EtcdExport {
     @Override
     public void change(Version version, Bytes key, Bytes value) {
       lastRevision = version.mod();
-      var stored = version.isDelete() ? Version.deleted(0, 0) : version; // only the key
+      // For a delete, etcd's record holds only the key.
+      var stored = version.isDelete() ? Version.deleted(0, 0) : version;
       put(
           changes,
           place(version.mod(), version.sub(), version.isDelete()),

@@ -25,8 +25,8 @@ import java.util.HashMap;
 /// | `meta` | `storageVersion` | text; since 3.6 |
 /// | `lease` | id (8 bytes) | a message with the id and the TTL |
 ///
-/// Numbers are big-endian. [EtcdUsers] reads three more buckets. The others describe the old
-/// cluster.
+/// Numbers are big-endian. [EtcdUsers] reads three more buckets. The remaining buckets describe the
+/// old cluster.
 public final class EtcdSnapshot {
   static final String KEY_BUCKET = "key";
   static final String META_BUCKET = "meta";
@@ -44,7 +44,7 @@ public final class EtcdSnapshot {
 
   /// What a snapshot contains.
   ///
-  /// @param purged the compaction that etcd had finished; -1 if there was none
+  /// @param purged the revision of the last compaction that etcd had finished; -1 if there was none
   public record Content(
       Meta.Revisions revisions, long purged, long changes, StoreImport.Users users) {}
 
@@ -81,7 +81,7 @@ public final class EtcdSnapshot {
     return Bytes.of(digest.digest());
   }
 
-  /// Validates the content, and passes it on.
+  /// Validates the content of the snapshot, and passes it to the sink.
   public Content readInto(StoreImport.Sink sink, Progress progress, Progress.Step step)
       throws IOException, MalformedException {
     var meta = new HashMap<String, Bytes>();
@@ -179,7 +179,7 @@ public final class EtcdSnapshot {
       long mod = revision(isDelete ? place.slice(0, REVISION) : place);
       long position = new WireReader(place.from(9)).u64();
       if (keyValue.isEmpty() && !isDelete && position == 0 && mod > last) {
-        last = mod; // a bumped revision
+        last = mod; // An empty record only raises the revision, as after `--bump-revision`.
         lastPosition = Long.MAX_VALUE;
         return;
       }

@@ -18,6 +18,8 @@ import java.util.function.Function;
 final class EtcdUsersExport {
   private EtcdUsersExport() {}
 
+  /// Writes the users, roles and authentication settings to etcd's buckets.
+  ///
   /// @return the number of permissions that were left out
   static long write(StoreImport.Users all, BoltWriter buckets) throws IOException {
     var users = all.users().stream().filter(user -> !user.isTenantUser()).toList();
@@ -34,7 +36,8 @@ final class EtcdUsersExport {
         .count();
   }
 
-  /// Sorts the names by their UTF-8, whose order differs from the order of strings.
+  /// Fills a bucket with records, sorted by the UTF-8 bytes of their names. That order differs from
+  /// the order of Java's strings.
   private static <T> void fill(
       BoltWriter.Tree bucket,
       List<T> records,

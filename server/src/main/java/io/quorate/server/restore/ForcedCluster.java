@@ -58,7 +58,8 @@ public final class ForcedCluster {
   /// The marker file that says that `--force-new-cluster` created this cluster.
   private static final String FORCED = "forced";
 
-  /// The marker file that says that the flag was applied, and that every start since then had it.
+  /// The marker file that says that `--force-new-cluster` was applied, and that every start since
+  /// then had that flag.
   private static final String SPENT = "forced.flag";
 
   /// The file with the ids that a node got when it joined the old cluster.
@@ -77,8 +78,9 @@ public final class ForcedCluster {
     journal = new Journal.Options(config.storage().segmentBytes());
   }
 
-  /// Runs before each start of a node, which must have data if the flag is set. Finishes an
-  /// interrupted recovery, and does a new one if the flag is set and was not set at the last start.
+  /// Applies `--force-new-cluster`. This runs before each start of a node, which must have data if
+  /// the flag is set. It finishes an interrupted recovery, and does a new one if the flag is set
+  /// and was not set at the last start.
   ///
   /// @throws UsageException if the node's data do not allow a recovery; they are unchanged then
   /// @throws DiskException if the disk fails, or another process uses the directory
@@ -95,7 +97,8 @@ public final class ForcedCluster {
     }
   }
 
-  /// Whether the node's cluster began with the flag, so that the other flags do not describe it.
+  /// Whether the node's cluster was created by `--force-new-cluster`, so that the other flags do
+  /// not describe it.
   public static boolean isForced(Path dataDir) {
     return Files.exists(dataDir.resolve(FORCED));
   }
@@ -123,8 +126,8 @@ public final class ForcedCluster {
     finish();
   }
 
-  /// Puts complete new data in place, and deletes incomplete ones. It can be repeated after a
-  /// crash.
+  /// Moves the new cluster's data into place if they are complete, and deletes them if they are
+  /// incomplete. This step can be repeated after a crash.
   private void finish() throws IOException {
     try (var _ = DirectoryLock.take(place)) {
       var complete = place.resolve(COMPLETE);
@@ -252,7 +255,8 @@ public final class ForcedCluster {
       Membership.keep(disk, members);
       Retirement.remember(disk, survivor.otherNodes());
     }
-    // The directory is created even if there are no groups, so that it replaces the old one.
+    // The directory for the groups' stores is created even if there are no groups, so that it
+    // replaces the old directory.
     Files.createDirectories(next.resolve(GroupStores.GROUPS), OwnerOnly.DIRECTORY);
     Files.createFile(next.resolve(FORCED), OwnerOnly.FILE);
     Files.createFile(next.resolve(SPENT), OwnerOnly.FILE);

@@ -33,23 +33,24 @@ import java.util.TreeMap;
 
 /// Creates the stores of a new cluster's groups from snapshots.
 ///
-/// @param members of the new cluster
+/// @param members the members of the new cluster
 /// @param self the id of the node that gets the stores
-/// @param bump the value of `--bump-revision`; empty to continue at the floor
+/// @param bump the value of `--bump-revision`; empty to continue at the revision floor
 /// @param zones the zones of the old cluster's nodes, by their names. The new nodes report their
 ///   zones only when they run, so each is assumed to be in the zone of the old node with its name
 public record GroupStores(
     Members members, long self, OptionalLong bump, Map<String, String> zones) {
-  /// The names of a new node's files.
+  /// The names of the directories in which a new node keeps its stores.
   public static final String STORE = "store";
 
   public static final String GROUPS = "groups";
   private static final String FIRST = "1";
 
-  /// Holds the store of a group that this node does not get, while its origin is computed.
+  /// The name of the temporary directory for the store of a group that this node does not get. The
+  /// store exists only while the group's origin is computed.
   private static final String SCRATCH = "scratch";
 
-  /// Has a snapshot of each group.
+  /// Provides a snapshot of each group.
   interface Source {
     /// Passes all parts of a group's snapshot to a reader.
     ///
@@ -57,6 +58,8 @@ public record GroupStores(
     Bytes readInto(int number, String group, SnapshotReader reader) throws MalformedException;
   }
 
+  /// Creates the stores of `default` and of the other groups from their snapshots.
+  ///
   /// @param building the data directory that gets the stores
   /// @param groups the groups beside `default` to restore
   /// @return the initial state of each group, by its name
@@ -90,7 +93,7 @@ public record GroupStores(
   /// Other zones are used only if the group admits them, or if no node is known to be in the
   /// group's zones.
   ///
-  /// @param replicas 0 for all nodes
+  /// @param replicas the number of nodes to choose; 0 for all nodes
   private Members next(int replicas, Zoning zoning, Deque<Members.Member> turns) {
     if (replicas == 0) {
       return members;
@@ -152,8 +155,8 @@ public record GroupStores(
     }
   }
 
-  /// The group's protocol and options with the new members. Quorum sizes are kept only for the same
-  /// number of voters.
+  /// Returns the first era of a restored group: its old protocol and options with the new members.
+  /// Quorum sizes are kept only for the same number of voters.
   Era firstEra(Era old) {
     return firstEra(old, members);
   }

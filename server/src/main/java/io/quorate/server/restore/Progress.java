@@ -11,6 +11,8 @@ public interface Progress {
     RESTORING
   }
 
+  /// Reports how far a pass over the file has come.
+  ///
   /// @param done how much of the step is done, from 0 to `total`
   void onProgress(Step step, long done, long total);
 }

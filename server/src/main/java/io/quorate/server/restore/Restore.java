@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
 /// `docs/decisions/0004-a-restored-cluster-is-a-new-one.md` explains why members with other data
 /// cannot take part.
 ///
-/// @param config of the member
-/// @param bump the number to add to the revisions; empty to continue at the floor
+/// @param config the configuration of the member
+/// @param bump the number to add to the revisions; empty to continue at the revision floor
 /// @param needsCertificates whether the member's first start must demand client certificates
 public record Restore(ServerConfig config, OptionalLong bump, boolean needsCertificates) {
   private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
@@ -52,17 +52,20 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
   /// The subdirectory of a restore that is running, or was killed.
   public static final String BUILDING = "restoring";
 
-  /// This file says that the node must have a store, although its journal may still be empty.
+  /// The marker file that says that the node was restored and so must have a store, although its
+  /// journal may still be empty.
   public static final String RESTORED = "restored";
 
-  /// This file says that only client certificates protected the restored data. The first start
-  /// deletes it.
+  /// The marker file that says that only client certificates protected the restored data. The
+  /// node's first start deletes it.
   public static final String NEEDS_CERTIFICATES = "needs-certificates";
 
   /// Entries that a directory without data may contain.
   private static final Set<String> REMAINS =
       Set.of(DirectoryLock.FILE, ServerConfig.WARM_UP_DIRECTORY, BUILDING, "lost+found");
 
+  /// Creates the member's data directory from a snapshot.
+  ///
   /// @param found the result of [ClusterSnapshot#check]
   /// @return what the new cluster contains, by the name of the group, with `default` first
   /// @throws UsageException if the restore is impossible; then no directory is created
@@ -111,6 +114,8 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
     Map<String, Restored> fill(Path building) throws IOException;
   }
 
+  /// Locks the data directory, builds the data in a subdirectory, and moves them into place.
+  ///
   /// @param isThere whether the directory existed before and must remain if this fails
   private Map<String, Restored> make(Path place, boolean isThere, Filling filling)
       throws IOException {
@@ -119,7 +124,7 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
       var building = place.resolve(BUILDING);
       boolean whole = false;
       try {
-        Directories.delete(config.warmUpDir()); // left by a killed warm-up
+        Directories.delete(config.warmUpDir()); // A killed warm-up may have left this directory.
         // This process has the lock, so an existing subdirectory is left from a restore that was
         // killed.
         Directories.delete(building);
@@ -189,8 +194,8 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
     }
   }
 
-  /// Opens a directory for a caller without a loop. Nothing waits for its background work, and the
-  /// next start repeats that.
+  /// Opens a data directory as a disk for a caller that has no event loop. Nothing waits for the
+  /// disk's background work, and the next start of the node repeats that work.
   static FileDisk open(Path directory) {
     return new FileDisk(
         directory, _ -> {}, e -> LOG.warn("cannot prepare a journal file: {}", e.getMessage()));

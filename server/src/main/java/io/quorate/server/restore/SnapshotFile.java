@@ -39,6 +39,8 @@ public final class SnapshotFile {
     this(path, false, Progress.NONE);
   }
 
+  /// Refers to a snapshot file, without reading it yet.
+  ///
   /// @param skipHashCheck whether a file of etcd may have a wrong SHA-256, or none
   public SnapshotFile(Path path, boolean skipHashCheck, Progress progress) {
     this.path = path;
@@ -56,6 +58,8 @@ public final class SnapshotFile {
       return summary.head().cluster() == 0;
     }
 
+    /// Checks that the snapshot's revisions can be increased by the value of `--bump-revision`.
+    ///
     /// @throws UsageException if the revisions cannot be increased by this number
     public void requireRoomFor(long bump) {
       requireRoom(summary.head(), bump);
@@ -71,7 +75,8 @@ public final class SnapshotFile {
     }
   }
 
-  /// See [Status#requireRoomFor].
+  /// Fails if `--bump-revision` is too large for the snapshot's newest revision. See
+  /// [Status#requireRoomFor].
   public static void requireRoom(SnapshotFormat.Head head, long bump) {
     if (bump > LoadPart.MAX_REVISION - head.newest()) {
       throw new UsageException(
@@ -120,7 +125,8 @@ public final class SnapshotFile {
     return HexFormat.of().formatHex(checksum.toArray());
   }
 
-  /// Passes the content on, in either format. The caller has to finish the writer.
+  /// Passes the content of the file to a writer, whether the file is from Quorate or from etcd. The
+  /// caller has to finish the writer.
   ///
   /// @param checked the result of [#check]
   /// @throws UsageException if the file has changed since then
@@ -132,7 +138,7 @@ public final class SnapshotFile {
     }
   }
 
-  /// Passes the content of a file of etcd on.
+  /// Passes the content of a snapshot file of etcd to a sink.
   ///
   /// @param checked the result of [#check]
   /// @throws UsageException if the file has changed since then
@@ -147,9 +153,9 @@ public final class SnapshotFile {
     });
   }
 
-  /// Passes all parts to a reader in their order.
+  /// Passes all parts of the snapshot to a reader in their order.
   ///
-  /// @return the trailer
+  /// @return the file's trailer, which is its SHA-256 checksum
   /// @throws UsageException if the file is unreadable, damaged or not a snapshot
   Bytes readInto(SnapshotReader reader) {
     return reading(file -> read(file, reader, Progress.Step.RESTORING));
@@ -160,7 +166,8 @@ public final class SnapshotFile {
   }
 
   private <T> T reading(Reading<T> reading) {
-    // Opening a pipe would wait for its writer.
+    // Anything but a regular file is refused before it is opened, because opening a pipe would wait
+    // for its writer.
     if (Files.exists(path) ? !Files.isRegularFile(path) : path.toString().equals("-")) {
       throw new UsageException(
           "%s is not a regular file, and a snapshot is read twice: save it to a file first"
@@ -201,7 +208,8 @@ public final class SnapshotFile {
     if (left < 0 || left >= SnapshotFormat.BLOCK) {
       throw new MalformedException("there are surplus bytes at the end");
     }
-    in.readFully(new byte[(int) left]); // skipped bytes would be missing in the digest
+    // The padding is read and not skipped, because skipped bytes would be missing from the digest.
+    in.readFully(new byte[(int) left]);
     var trailer = buffered.readNBytes(SnapshotFormat.TRAILER);
     if (!Arrays.equals(digest.digest(), trailer)) {
       throw new MalformedException(WRONG_CHECKSUM);

@@ -25,7 +25,7 @@ public final class SnapshotUsers implements StoreImport.Sink {
   private final StoreExport export = new StoreExport(this);
   private boolean hasReachedKeys;
 
-  /// Reads a file of Quorate or etcd.
+  /// Reads the users and roles from a snapshot file of Quorate or etcd.
   static StoreImport.Users in(SeekableByteChannel file) throws IOException, MalformedException {
     if (BoltFile.begins(file)) {
       return new EtcdSnapshot(file).users();
@@ -85,9 +85,10 @@ public final class SnapshotUsers implements StoreImport.Sink {
     return withTenant(new StoreImport.Users(true, 1, List.of(), List.of()), tenant);
   }
 
-  /// Adds a tenant's users and roles to the others. They get their short names, unless those are
-  /// taken. The owner becomes an administrator. Authentication needs an administrator `root`, which
-  /// is added without a password if the tenant has none.
+  /// Adds a tenant's users and roles to the given other users and roles. The tenant's users and
+  /// roles get their short names, unless those are taken. The owner becomes an administrator.
+  /// Authentication needs an administrator `root`, which is added without a password if the tenant
+  /// has none.
   private static StoreImport.Users withTenant(StoreImport.Users others, TenantUsers tenant) {
     var roles = new TreeMap<String, Role>();
     others.roles().forEach(role -> roles.put(role.name(), role));

@@ -7,12 +7,13 @@ import java.util.List;
 import org.rocksdb.RocksIterator;
 
 /// Looks up many keys that lie close together, by stepping through them with an iterator. A step
-/// takes about an eighth of the time of a lookup, also of one in a `multiGet`.
+/// takes about an eighth of the time of a lookup, even of a lookup within a `multiGet`.
 final class DenseLookups {
-  /// With fewer keys, trying an iterator costs too much if the keys turn out to be far apart.
+  /// The minimum number of keys for which an iterator is tried. With fewer keys, the attempt costs
+  /// too much if the keys turn out to be far apart.
   private static final int MIN_KEYS = 256;
 
-  /// A lookup or a seek takes as long as this many steps.
+  /// The number of iterator steps that take as long as one lookup or seek.
   private static final int LOOKUP_STEPS = 8;
 
   /// The most deleted entries that one step may pass. After a purge, millions of them can lie
@@ -25,13 +26,17 @@ final class DenseLookups {
   /// The steps that the iterator has saved so far, compared with lookups. It begins with a credit.
   private int savedSteps = 4 * LOOKUP_STEPS;
 
-  /// @param iterator becomes invalid when a step passes more than [#MAX_DELETED] deleted entries
+  /// Prepares to look up keys of one length with an iterator.
+  ///
+  /// @param iterator an iterator that becomes invalid when a step passes more than [#MAX_DELETED]
+  ///   deleted entries
   private DenseLookups(RocksIterator iterator, int keyLength) {
     this.iterator = iterator;
     this.keyBuffer = new byte[keyLength];
   }
 
-  /// Whether there are many keys, which ascend and have the same length.
+  /// Whether the keys suit a lookup by iterator: there are many, they ascend, and they have the
+  /// same length.
   static boolean suit(List<Bytes> keys) {
     for (int i = 1; keys.size() >= MIN_KEYS && i < keys.size(); i++) {
       var before = keys.get(i - 1);
@@ -45,7 +50,7 @@ final class DenseLookups {
   /// Returns the values of the first keys. It stops when lookups would be faster, or at a key that
   /// is missing or unreadable. The caller must look the remaining keys up.
   ///
-  /// @param keys must [#suit]
+  /// @param keys keys for which [#suit] is true
   static List<Bytes> firstValues(RocksIterator iterator, List<Bytes> keys) {
     var lookups = new DenseLookups(iterator, keys.getFirst().length());
     var values = new ArrayList<Bytes>(keys.size());
@@ -58,6 +63,8 @@ final class DenseLookups {
     return values;
   }
 
+  /// Moves the iterator to a key by stepping, or by a seek if the key is not near.
+  ///
   /// @return whether the iterator is on the key
   private boolean moveTo(Bytes key) {
     savedSteps += LOOKUP_STEPS;

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The files beside a RocksDB database, in a directory that is created with the first one.
+/// The files beside a RocksDB database, in a directory that is created with the first file.
 ///
 /// They are read by `pread`, not through a mapping. So a read error is an exception instead of a
 /// signal, and the cached pages do not count as memory of the process.
@@ -102,9 +102,9 @@ final class FileFolder implements Folder, AutoCloseable {
     }
   }
 
-  /// Appends and syncs. A write that fails is undone, so that it can be repeated; if it cannot be
-  /// undone, its failure is final. A sync that fails is final too, because the kernel may have
-  /// dropped the pages that it could not write.
+  /// Appends bytes to a file, and syncs it. A write that fails is undone, so that it can be
+  /// repeated; if it cannot be undone, its failure is final. A sync that fails is final too,
+  /// because the kernel may have dropped the pages that it could not write.
   private void write(Path path, long position, Bytes bytes) throws IOException {
     try (var file = FileChannel.open(path, Set.of(CREATE, APPEND), OwnerOnly.FILE)) {
       if (file.size() != position) {
@@ -140,6 +140,8 @@ final class FileFolder implements Folder, AutoCloseable {
     return Bytes.of(bytes.array(), 0, bytes.position());
   }
 
+  /// Fills a buffer with the bytes of a file from a position on.
+  ///
   /// @return false if the file has ended before the buffer was full
   private boolean fill(String name, long position, ByteBuffer into) {
     long offset = position - into.position();
@@ -169,7 +171,9 @@ final class FileFolder implements Folder, AutoCloseable {
     return fill(extent.name(), extent.position() + extent.headLength(), body) ? head : Bytes.EMPTY;
   }
 
-  /// @return the number of bytes, which may be 0; negative at the end of the file
+  /// Reads once from a file into a buffer.
+  ///
+  /// @return the number of bytes read, which may be 0; negative at the end of the file
   private int read(String name, long position, ByteBuffer into) {
     try {
       var file = open.get(name);
@@ -178,7 +182,7 @@ final class FileFolder implements Folder, AutoCloseable {
       if (Thread.currentThread().isInterrupted()) {
         throw failed("read", name, e);
       }
-      return 0; // another thread has closed the file to make room
+      return 0; // Another thread has closed the file to make room for another open file.
     } catch (NoSuchFileException e) {
       throw EngineException.damage(
           "the store cannot be read: %s is missing".formatted(directory.resolve(name)));
@@ -237,7 +241,7 @@ final class FileFolder implements Folder, AutoCloseable {
       try {
         close(name);
       } catch (IOException e) {
-        // The file was only read.
+        // A failure to close does no harm, because the file was only read.
       }
     }
   }

@@ -21,14 +21,14 @@ final class LongKeys {
   /// one of a file. It gives the estimated chance that a long key becomes such a key.
   private static final int BYTES_PER_FILE_END = 4 << 20;
 
-  /// The first bytes of a key name its group, if several groups share the engine.
+  /// The length of the key prefix that names a key's group, if several groups share the engine.
   private static final int START_BYTES = Integer.BYTES;
 
   private final Map<Bytes, Long> bytesByStart = new HashMap<>();
 
-  /// The length of the long keys at the ends of all files.
+  /// Returns the total length of the long keys that are the first or the last key of a file.
   ///
-  /// @param counts chooses the keys by their first bytes
+  /// @param counts selects the keys to count by their first bytes
   synchronized long bytes(Predicate<Bytes> counts) {
     return bytesByStart.entrySet().stream()
         .filter(each -> counts.test(each.getKey()))

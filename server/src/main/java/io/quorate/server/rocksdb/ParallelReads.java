@@ -27,8 +27,8 @@ final class ParallelReads {
   /// page cache takes a few microseconds, and less than a nanosecond for each byte.
   private static final long SLOW_NANOS = 40_000;
 
-  /// The number of slow reads after which other threads join in. A single one may only mean that
-  /// the thread was descheduled.
+  /// The number of slow reads after which other threads join in. A single slow read may only mean
+  /// that the thread was descheduled.
   private static final int SLOW_READS = 2;
 
   private final LongSupplier clock;
@@ -40,7 +40,8 @@ final class ParallelReads {
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("quorate-file-reads-", 1).factory(),
-          new ThreadPoolExecutor.DiscardPolicy()); // the caller reads whatever no thread takes
+          // A rejected task is discarded, because the caller reads whatever no thread takes.
+          new ThreadPoolExecutor.DiscardPolicy());
 
   ParallelReads(LongSupplier clock) {
     this.clock = clock;

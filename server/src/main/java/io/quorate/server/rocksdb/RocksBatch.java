@@ -26,7 +26,7 @@ final class RocksBatch {
   private final int revisions;
   private final int index;
 
-  /// RocksDB's numbers of the column families.
+  /// Creates an encoder, given RocksDB's numbers of the three column families.
   RocksBatch(int meta, int revisions, int index) {
     this.meta = meta;
     this.revisions = revisions;

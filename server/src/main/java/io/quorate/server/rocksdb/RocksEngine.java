@@ -74,7 +74,8 @@ final class RocksEngine implements Engine {
   private final RocksSettings settings;
   private final Set<RocksLoader> loaders = ConcurrentHashMap.newKeySet();
 
-  /// The number in the name of the last temporary file or directory with one of these suffixes.
+  /// The number in the name of the latest temporary file or directory, which has the suffix
+  /// [#LOADING] or [#EXPORT].
   private long lastTemporary;
 
   /// Whether an export of the files has failed. The entries may still be intact, for example if
@@ -97,8 +98,9 @@ final class RocksEngine implements Engine {
   private final FlushOptions complete =
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
 
-  /// The cancel flag must be set before a compaction starts, otherwise it cannot be cancelled. By
-  /// default, RocksDB would skip the last level, which holds most of the data.
+  /// The options for manual compactions. The cancel flag must be set before a compaction starts,
+  /// otherwise the compaction cannot be cancelled. The last level is included explicitly, because
+  /// by default RocksDB would skip it, although it holds most of the data.
   private final CompactRangeOptions compaction =
       new CompactRangeOptions()
           .setExclusiveManualCompaction(false)
@@ -107,11 +109,11 @@ final class RocksEngine implements Engine {
 
   private final ReadOptions persisted = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
 
-  /// The number of users: the owner and the running reads. The last one closes the database, so
-  /// that no read uses a closed one.
+  /// The number of users of the database: its owner and the running reads. The last user closes the
+  /// database, so that no read uses a closed database.
   private final AtomicInteger users = new AtomicInteger(1);
 
-  /// Bytes of batches since the last flush.
+  /// The number of bytes in the batches that were written since the last flush.
   private volatile long unflushed;
 
   /// The lock that other threads hold while they check the database. Those threads do not count as
@@ -125,16 +127,18 @@ final class RocksEngine implements Engine {
   private int openTables;
   private @Nullable Thread defragmenting;
 
-  /// The keys whose files are rewritten. Null stands for an open end.
+  /// A key range whose files are to be rewritten. A null bound stands for an open end.
   private record Span(@Nullable Bytes from, @Nullable Bytes to) {}
 
+  /// A request to rewrite the files of a key range.
+  ///
   /// @param sequence the sequence number of the last write before the request
   private record Request(long sequence, Consumer<Optional<String>> done) {}
 
-  /// The spans that wait for their defragmentation.
+  /// The key ranges that wait for their defragmentation, each with its requests.
   private final LinkedHashMap<Span, List<Request>> waiting = new LinkedHashMap<>();
 
-  /// The spans that were rewritten while an older snapshot kept their dead data, each with the
+  /// The key ranges that were rewritten while an older snapshot kept their dead data, each with the
   /// sequence number of its request.
   private final Map<Span, Long> held = new ConcurrentHashMap<>();
 
@@ -174,7 +178,8 @@ final class RocksEngine implements Engine {
     allowCompactionsIfRoom();
   }
 
-  /// See [RocksSettings#defersCompactions].
+  /// Turns automatic compactions on if they were deferred and the disk now has room for them. See
+  /// [RocksSettings#defersCompactions].
   private void allowCompactionsIfRoom() throws RocksDBException {
     if (defersCompactions && settings.hasRoomForCompactions(path.toFile().getUsableSpace())) {
       defersCompactions = false;
@@ -353,7 +358,8 @@ final class RocksEngine implements Engine {
     rewriteSoon(new Span(null, null), done);
   }
 
-  /// Needs no sync, because RocksDB first flushes the removal itself, in all families at once.
+  /// Defragments a key range. This needs no sync, because RocksDB first flushes the removal itself,
+  /// in all column families at once.
   @Override
   public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
     rewriteSoon(new Span(from, to), done);
@@ -403,8 +409,9 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// Rewrites the waiting spans. It repeats the work for requests that arrived meanwhile, because
-  /// files that were already rewritten may contain data removed since.
+  /// Rewrites the files of the key ranges that wait for a defragmentation. It repeats the work for
+  /// requests that arrived meanwhile, because files that were already rewritten may contain data
+  /// removed since.
   private void rewrite() {
     long start = System.nanoTime();
     for (var round = nextRound(); round != null; round = nextRound()) {
@@ -432,8 +439,8 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// Rewrites the spans whose dead data no snapshot holds any longer. RocksDB alone would wait a
-  /// day for that.
+  /// Rewrites the key ranges whose dead data no snapshot holds any longer. RocksDB alone would wait
+  /// a day before it did that.
   void onSnapshotClosed() {
     if ((!held.isEmpty() || !heldErasures.isEmpty()) && !isClosed()) {
       heldErasures.forEach((span, request) -> {
@@ -503,7 +510,8 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// Called on the thread that writes and flushes.
+  /// Sets the number of bytes that were written since the last flush. Called on the thread that
+  /// writes and flushes.
   private void setUnflushed(long bytes) {
     unflushed = bytes;
   }
@@ -552,8 +560,8 @@ final class RocksEngine implements Engine {
         .sum();
   }
 
-  /// Adds up the first entries of a range. RocksDB estimates sizes in whole blocks, so a range
-  /// within one block would seem to be empty.
+  /// Adds up the sizes of the first entries of a range. RocksDB estimates sizes in whole blocks, so
+  /// a range within one block would seem to be empty.
   private long firstEntryBytes(Bytes from, Bytes to) {
     long bytes = 0;
     for (var family : Family.values()) {
@@ -577,7 +585,7 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// Running reads continue to their end. New ones are refused.
+  /// Closes the engine. Running reads continue to their end, and new reads are refused.
   @Override
   public void close() {
     synchronized (checks) {
@@ -634,9 +642,10 @@ final class RocksEngine implements Engine {
     var current = path.resolve("CURRENT");
     var files = new ArrayList<>(List.of(current));
     try {
-      files.add(path.resolve(Files.readString(current).strip())); // the manifest
+      files.add(path.resolve(Files.readString(current).strip())); // CURRENT names the manifest.
     } catch (IOException e) {
-      // CURRENT itself is lost, or RocksDB will report the failing disk.
+      // The manifest is left out of the list: either CURRENT itself is lost, or RocksDB will report
+      // the failing disk.
     }
     var tables = database.getLiveFilesMetaData();
     longKeys.measure(tables);

@@ -29,12 +29,13 @@ import org.rocksdb.Status;
 
 /// Manages RocksDB engines, each in a subdirectory of its own.
 public final class RocksEngines implements Engines, AutoCloseable {
-  /// The files that an engine keeps open if the limit of the process is not known.
+  /// The number of files that an engine keeps open if the limit of the process is not known.
   public static final int OPEN_FILES = 256;
 
   private static final long CACHE_BYTES = 48L << 20;
 
-  /// The directories that a node creates. Others, such as an operator's copy, are left alone.
+  /// Matches the names of the directories that a node creates. Other directories, such as an
+  /// operator's copy, are left alone.
   private static final Pattern OWN_NAME = Pattern.compile("(group-\\d+-)?(recovery-)?\\d+(-\\d+)*");
 
   private final Path root;
@@ -44,14 +45,18 @@ public final class RocksEngines implements Engines, AutoCloseable {
   /// The engines that may still be open, including the engines of [#in].
   private final Set<RocksEngine> opened;
 
-  /// Whether the engines here together keep only as many tables open as one engine may.
+  /// Whether the engines in this directory together keep only as many tables open as a single
+  /// engine may.
   private final boolean sharesOpenFiles;
 
-  /// Engines with small limits, for work on the data of a node that is not running.
+  /// Creates a manager of engines with small limits, for work on the data of a node that is not
+  /// running.
   public RocksEngines(Path root) {
     this(root, OPEN_FILES, CACHE_BYTES);
   }
 
+  /// Loads RocksDB, and creates a manager for the engines below a directory.
+  ///
   /// @param root the parent directory, created with the first engine
   /// @param openFiles the number of files that each engine may keep open
   /// @param cacheBytes the memory for blocks, indexes, filters and write buffers of all engines
@@ -84,8 +89,8 @@ public final class RocksEngines implements Engines, AutoCloseable {
     sharesOpenFiles = true;
   }
 
-  /// Manages engines in another directory, which share memory and threads with those here. Together
-  /// they keep as many files open as one engine here.
+  /// Returns a manager for the engines in another directory, which share memory and threads with
+  /// this manager's engines. Together they keep as many files open as one engine of this manager.
   public Engines in(Path other) {
     return new RocksEngines(other, this);
   }
@@ -118,7 +123,8 @@ public final class RocksEngines implements Engines, AutoCloseable {
         return null;
       }
       var engine = new RocksEngine(path, settings, times, true);
-      var lost = engine.findLostFile(); // RocksDB opens only some of its tables at once
+      // Lost files must be searched for, because RocksDB opens only some of its tables at once.
+      var lost = engine.findLostFile();
       if (lost.isPresent()) {
         engine.close();
         throw missing(lost.get());
@@ -126,7 +132,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
       return engine;
     } catch (IOException | RocksDBException e) {
       if (RocksErrors.has(e, Status.Code.InvalidArgument)) {
-        return null; // a crash has interrupted the creation of its families
+        return null; // A crash has interrupted the creation of the database's column families.
       }
       throw RocksErrors.of("cannot open the store in " + path, e);
     }
@@ -175,6 +181,8 @@ public final class RocksEngines implements Engines, AutoCloseable {
     return Stream.of(".sst", ".blob", ".values").anyMatch(file.toString()::endsWith);
   }
 
+  /// Tries to create a hard link to a file.
+  ///
   /// @return false if the file system cannot link the file
   private static boolean link(Path from, Path to) {
     try {
@@ -185,7 +193,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
     }
   }
 
-  /// See [RocksEngine#checkFlushes].
+  /// Checks all open engines for stuck flushes. See [RocksEngine#checkFlushes].
   public void checkFlushes() {
     opened.forEach(RocksEngine::checkFlushes);
   }
@@ -207,12 +215,14 @@ public final class RocksEngines implements Engines, AutoCloseable {
     for (var engine : opened) {
       long ownHere = engine.isOpenIn(root) ? engine.longKeyBytes(isOwn) : 0;
       others += engine.longKeyBytes((_, _) -> true) - ownHere;
-      own = Math.max(own, ownHere); // a migration briefly keeps the same keys in two engines
+      // The maximum is taken, not the sum, because a migration briefly keeps the same keys in two
+      // engines.
+      own = Math.max(own, ownHere);
     }
     return own < settings.longKeyBytes() - others - own;
   }
 
-  /// The durations of all engines.
+  /// Returns the durations of the storage operations of all engines.
   public StorageTimes times() {
     return times;
   }

@@ -8,6 +8,8 @@ import org.rocksdb.Status;
 final class RocksErrors {
   private RocksErrors() {}
 
+  /// Wraps an error in an `EngineException`, which counts as damage if RocksDB reports corruption.
+  ///
   /// @param what the operation that has failed
   static EngineException of(String what, Exception cause) {
     boolean isDamage = has(cause, Status.Code.Corruption);

@@ -29,7 +29,7 @@ final class RocksExport implements Engine.Export {
   /// The file that names the manifest.
   private static final String CURRENT = "CURRENT";
 
-  // The format of the manifest.
+  // The sizes of a block and of a record header in RocksDB's manifest.
   private static final int BLOCK_BYTES = 32 << 10;
   private static final int RECORD_HEAD_BYTES = 7;
 
@@ -37,7 +37,8 @@ final class RocksExport implements Engine.Export {
   private final FileFolder links;
   private final Runnable onFailure;
 
-  /// The lengths of the files that are not completely read. The manifest may have grown since.
+  /// The lengths of the exported files that are not completely read yet, by name. The manifest may
+  /// have grown since its length was noted.
   private final TreeMap<String, Long> unread = new TreeMap<>();
 
   private long position;
@@ -49,8 +50,10 @@ final class RocksExport implements Engine.Export {
     this.links = new FileFolder(directory, 1);
   }
 
-  /// @param database it is flushed, and gets no write during this call
-  /// @param directory for the links: a new subdirectory of the database
+  /// Starts an export by making hard links to the live files of a database.
+  ///
+  /// @param database a database that is flushed, and gets no write during this call
+  /// @param directory the directory for the links: a new subdirectory of the database
   /// @param onFailure runs if a file is damaged or cannot be read
   /// @return null if the links cannot be made, as on a file system without hard links
   static @Nullable RocksExport of(RocksDB database, Path directory, Runnable onFailure) {

@@ -14,7 +14,8 @@ import org.rocksdb.NativeLibraryLoader;
 /// extracted to a file. RocksDB itself would leave that file behind when the process is killed.
 /// Here it is deleted as soon as it is loaded, because Linux keeps the mapped content.
 final class RocksLibrary {
-  /// The errors of the loaders of glibc and of musl.
+  /// Matches the error messages with which the dynamic loaders of glibc and musl report a missing
+  /// library.
   private static final Pattern MISSING_LIBRARY =
       Pattern.compile(
           ": (lib[^\\s/]+): cannot open shared object file|Error loading shared library"
@@ -24,7 +25,7 @@ final class RocksLibrary {
 
   private RocksLibrary() {}
 
-  /// Must be called before RocksDB is used.
+  /// Loads the native library, unless it is loaded already. Must be called before RocksDB is used.
   ///
   /// @throws DiskException if the temporary directory is not usable
   static synchronized void load() {
@@ -47,7 +48,8 @@ final class RocksLibrary {
               .formatted(temporary, e),
           e);
     } catch (RuntimeException e) {
-      // RocksDB has no exception of its own for a jar that lacks the library.
+      // A general runtime exception is caught, because RocksDB has no exception of its own for a
+      // jar that lacks the library.
       throw new DiskException(
           ("cannot load RocksDB's library (%s). An embedded node needs the rocksdbjni jar of its"
                + " platform. A release package must be started with bin/quorate, on a system with"

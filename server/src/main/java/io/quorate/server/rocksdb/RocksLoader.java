@@ -17,8 +17,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
-/// Writes sorted files, which RocksDB ingests. They pass neither its memtables nor, if no other
-/// file overlaps them, its compactions.
+/// Writes sorted files, which RocksDB ingests. Such files bypass its memtables, and also its
+/// compactions if no other file overlaps them.
 final class RocksLoader implements Engine.Loader {
   /// The size of the entries after which a file ends. Files are kept this small, because the fsync
   /// of a file delays the node's other writes.
@@ -33,6 +33,8 @@ final class RocksLoader implements Engine.Loader {
   private @Nullable SstFileWriter file;
   private long fileBytes;
 
+  /// Creates a loader for one column family.
+  ///
   /// @param options the options of the family. The loader closes them
   /// @param path where each file is until it is complete
   RocksLoader(

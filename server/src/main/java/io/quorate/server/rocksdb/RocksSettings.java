@@ -23,18 +23,19 @@ import org.rocksdb.WriteBufferManager;
 
 /// RocksDB's options: bounded memory, and durability only through flushes of all families.
 ///
-/// Needs [RocksLibrary]. One cache bounds the memory of blocks, memtables, indexes and filters. One
-/// background thread flushes. There is one for compactions for every four cores.
+/// [RocksLibrary] must be loaded first. One cache bounds the memory of blocks, memtables, indexes
+/// and filters. One background thread flushes, and there is one compaction thread for every four
+/// cores.
 final class RocksSettings implements AutoCloseable {
-  /// A block must fit into one shard of the cache, and files of older versions have their whole
-  /// filter in one block. So a shard has at least this size.
+  /// The minimum size of a shard of the block cache. It is this large because a block must fit into
+  /// one shard, and files of older versions have their whole filter in one block.
   private static final long CACHE_SHARD = 24L << 20;
 
   private static final int MAX_CACHE_SHARDS = 16;
   private static final int MAX_COMPACTIONS = 4;
 
-  /// This part of the cache is for indexes, filters and blocks that were read again. A long scan
-  /// does not evict them.
+  /// The fraction of the cache that is reserved for indexes, filters and blocks that were read
+  /// again. A long scan does not evict them.
   private static final double PROTECTED = 0.5;
 
   private static final long MAX_MEMTABLE = 16L << 20;
@@ -42,10 +43,11 @@ final class RocksSettings implements AutoCloseable {
   private static final int MEMTABLES = 2;
 
   /// A compaction of the first level reads up to about this many memtables' worth of files. On a
-  /// small disk, memtables and files are smaller, so that its output fits into the reserve.
+  /// small disk, memtables and files are smaller, so that the compaction's output fits into the
+  /// reserve.
   private static final int MEMTABLES_PER_REWRITE = 24;
 
-  /// The size of the first level in memtables: RocksDB's default of 256 MiB.
+  /// The size of the first level, as a number of memtables. It equals RocksDB's default of 256 MiB.
   private static final int RECORDS_LEVEL = 16;
 
   /// A block ends after it has reached this size, so a value of some kilobytes is read and
@@ -63,9 +65,10 @@ final class RocksSettings implements AutoCloseable {
   /// [#INDEX_FILES] triggers rewrites that level.
   private static final int INDEX_LEVEL = 2;
 
-  /// Delays a needless rewrite. When a snapshot is released, RocksDB rewrites each file that was
-  /// moved to the last level, in case it has entries that only snapshots needed. Reads release
-  /// snapshots all the time, and the files of a bulk load have no such entries.
+  /// The delay for a needless rewrite of the files in the last level. When a snapshot is released,
+  /// RocksDB rewrites each file that was moved to the last level, in case it has entries that only
+  /// snapshots needed. Reads release snapshots all the time, and the files of a bulk load have no
+  /// such entries.
   private static final Duration LAST_LEVEL_DELAY = Duration.ofDays(1);
 
   /// A memtable's filter and blocks are small, because even an almost empty memtable allocates its
@@ -76,14 +79,15 @@ final class RocksSettings implements AutoCloseable {
   private static final int BLOOM_BITS = 10;
   private static final long SYNC_STEP = 1 << 20;
 
-  /// Value files get this fraction of the open files.
+  /// The limit of open files is divided by this number to get the share for value files.
   private static final int VALUE_FILES_PART = 3;
 
-  /// RocksDB raises a lower limit to this one.
+  /// The lowest limit of open tables that RocksDB accepts. It raises a lower limit to this value.
   private static final int MIN_OPEN_TABLES = 20;
 
-  /// [LongKeys] may take this fraction of the cache's size. RocksDB's copies of them then take
-  /// about half as much memory as the cache, and deleting such keys stores them once more.
+  /// The cache's size is divided by this number to get the memory limit for [LongKeys]. RocksDB's
+  /// copies of these keys then take about half as much memory as the cache, and deleting such keys
+  /// stores them once more.
   private static final int LONG_KEYS_PART = 16;
 
   /// The size at which RocksDB replaces its manifest, which gets the first and the last key of each
@@ -107,6 +111,8 @@ final class RocksSettings implements AutoCloseable {
   private final ColumnFamilyOptions records;
   private final ColumnFamilyOptions index;
 
+  /// Creates the options that all engines of a node share.
+  ///
   /// @param openFiles the number of files that each engine may keep open
   /// @param cacheBytes the size of the cache. Memtables take up to two thirds of it
   /// @param disk the space of the file system that holds the engines
@@ -180,7 +186,8 @@ final class RocksSettings implements AutoCloseable {
   }
 
   private ColumnFamilyOptions family(BlockBasedTableConfig table) {
-    // The Java API has no setter for this option.
+    // The compaction delay is set through properties, because the Java API has no setter for this
+    // option.
     var delay = new Properties();
     delay.setProperty(
         "bottommost_file_compaction_delay", String.valueOf(LAST_LEVEL_DELAY.toSeconds()));
@@ -199,7 +206,8 @@ final class RocksSettings implements AutoCloseable {
   /// The options that limit the size of the manifest. They are built by reflection, because the
   /// Java API has no setters for changing them in an open database.
   ///
-  /// @param isUsual if not, each change of files replaces the manifest
+  /// @param isUsual true for the usual limit; false to make each change of files replace the
+  ///   manifest
   static MutableDBOptions manifestLimit(boolean isUsual) {
     try {
       var options = MutableDBOptions.class.getDeclaredConstructor(String[].class, String[].class);
@@ -235,8 +243,8 @@ final class RocksSettings implements AutoCloseable {
     return openValueFiles;
   }
 
-  /// The limit of open tables for each engine, if this many engines share the file descriptors of
-  /// one.
+  /// Returns the limit of open tables for each engine, if the given number of engines share the
+  /// file descriptors of one engine.
   int openTables(int engines) {
     return Math.max(MIN_OPEN_TABLES, openTables / engines);
   }

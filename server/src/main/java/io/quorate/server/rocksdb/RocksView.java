@@ -22,7 +22,9 @@ class RocksView implements EngineView {
   private final @Nullable Snapshot snapshot;
   private final ReadOptions options;
 
-  /// @param snapshot null for the newest state
+  /// Creates a view of an engine's database.
+  ///
+  /// @param snapshot the snapshot to read; null for the newest state
   RocksView(RocksEngine engine, @Nullable Snapshot snapshot) {
     this.engine = engine;
     this.snapshot = snapshot;
@@ -68,7 +70,8 @@ class RocksView implements EngineView {
     return Collections.unmodifiableList(values);
   }
 
-  /// See [DenseLookups#firstValues].
+  /// Reads the values of the first keys with an iterator, for as long as that is faster than
+  /// lookups. See [DenseLookups#firstValues].
   List<Bytes> denseValues(Family family, List<Bytes> keys) {
     engine.enter();
     try (var scanning = forScan(options(snapshot));
@@ -134,7 +137,8 @@ class RocksView implements EngineView {
   }
 
   private final class RocksCursor implements Cursor {
-    /// Most keys and all values of the index are at most this long.
+    /// The initial size of the cursor's buffer. Most keys and all values of the index are at most
+    /// this long.
     private static final int SHORT = 256;
 
     private final @Nullable Slice end;
@@ -142,13 +146,15 @@ class RocksView implements EngineView {
     private final RocksIterator iterator;
     private boolean isClosed;
 
-    /// The buffer grows up to this size, if the values need it.
+    /// The maximum size to which the cursor's buffer grows if the values need it.
     private static final int MAX_BUFFER = 4 << 10;
 
-    /// Copying through this buffer is cheaper than letting native code allocate a short array.
+    /// The buffer for keys and values. Copying through it is cheaper than letting native code
+    /// allocate a short array.
     private byte[] buffer = new byte[SHORT];
 
-    // What is known about the position, so that a repeated question needs no native call.
+    // These fields cache what is known about the iterator's position, so that a repeated question
+    // needs no native call.
     private boolean isKnownValid;
     private @Nullable Bytes key;
 
@@ -169,7 +175,7 @@ class RocksView implements EngineView {
         return true;
       }
       try {
-        // Distinguishes the end of the data from a read error.
+        // Checking the iterator's status distinguishes the end of the data from a read error.
         iterator.status();
       } catch (RocksDBException e) {
         throw RocksErrors.ofRead(e);

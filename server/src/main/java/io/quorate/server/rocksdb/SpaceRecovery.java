@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /// rewrite then fails too and frees that space. But RocksDB refuses all writes until it looks at
 /// the disk again, which it does every five seconds.
 final class SpaceRecovery {
-  /// Long enough for two attempts of RocksDB. A disk that is full for longer stops the node.
+  /// How long a write waits for space on the disk. It is long enough for two attempts of RocksDB to
+  /// recover. A disk that is full for longer stops the node.
   static final Duration PATIENCE = Duration.ofSeconds(12);
 
   private static final Logger LOG = LoggerFactory.getLogger(SpaceRecovery.class);
@@ -88,11 +89,14 @@ final class SpaceRecovery {
           && (status.getSubCode() == Status.SubCode.NoSpace
               || status.getCode() == Status.Code.Incomplete);
     }
-    // Java has no type for this error, only the text of the C library.
+    // Java has no exception type for a full disk, so the error is recognized by the text of the C
+    // library.
     return failure instanceof IOException
         && String.valueOf(failure.getMessage()).contains("No space left on device");
   }
 
+  /// Sleeps before the next attempt to write.
+  ///
   /// @return false if the thread is interrupted
   private static boolean pause() {
     try {

@@ -4,7 +4,7 @@ import io.quorate.node.DurationHistogram;
 
 /// Durations of storage operations. Written by the storage's threads and read by the loop.
 public final class StorageTimes {
-  // etcd's buckets (etcd-P4).
+  // The histograms have the same buckets as etcd's (etcd-P4).
   private final DurationHistogram writes = new DurationHistogram(1_000_000, 14);
   private final DurationHistogram flushes = new DurationHistogram(1_000_000, 14);
   private final DurationHistogram defragmentations = new DurationHistogram(100_000_000, 13);

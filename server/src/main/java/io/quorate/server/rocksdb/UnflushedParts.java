@@ -7,16 +7,18 @@ import java.util.Map;
 
 /// Counts the bytes that each group has in the memtables of a shared engine. Any thread may use it.
 ///
-/// RocksDB's own estimate for a range of a memtable will not do, because it assumes entries of the
-/// average size. A few large values among many small ones would seem ten times smaller than they
-/// are.
+/// RocksDB's own estimate for a range of a memtable is not good enough, because it assumes entries
+/// of the average size. A few large values among many small ones would seem ten times smaller than
+/// they are.
 final class UnflushedParts {
-  /// The first bytes of a key name its group.
+  /// The length of the key prefix that names a key's group.
   private static final int START_BYTES = Integer.BYTES;
 
   private final Map<Bytes, Long> bytesByStart = new HashMap<>();
   private long memtableBytes;
 
+  /// Counts a written batch toward its group.
+  ///
   /// @param memtableBytes the size of the active memtables after the write. It shrinks at a flush
   synchronized void onWrite(Batch batch, long bytes, long memtableBytes) {
     if (memtableBytes < this.memtableBytes) {

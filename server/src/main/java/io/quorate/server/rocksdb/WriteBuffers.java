@@ -6,8 +6,8 @@ import java.util.Map;
 
 /// Frees the memtables of idle databases before they fill the memory that all databases share.
 ///
-/// When that memory is full, RocksDB flushes only the database that is being written. If idle ones
-/// held most of it, each write would cause a flush.
+/// When that memory is full, RocksDB flushes only the database that is being written. If idle
+/// databases held most of it, each write would cause a flush.
 final class WriteBuffers {
   private final long limitBytes;
 
@@ -18,8 +18,9 @@ final class WriteBuffers {
     this.limitBytes = limitBytes;
   }
 
-  /// Flushes the database with the largest memtables if all together exceed five eighths of the
-  /// limit, unless it is the writer. RocksDB begins its own flushes at seven eighths.
+  /// Flushes the database with the largest memtables if the memtables of all databases together
+  /// exceed five eighths of the limit, unless that database is the one being written. RocksDB
+  /// begins its own flushes at seven eighths.
   synchronized void afterWrite(RocksEngine writer, long activeBytes) {
     sizes.keySet().removeIf(RocksEngine::isClosed);
     sizes.put(writer, activeBytes);

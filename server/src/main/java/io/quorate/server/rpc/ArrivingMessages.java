@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds out how much memory the requests of one gRPC connection take before their calls get them.
 /// Used on the connection's loop.
 final class ArrivingMessages extends Http2FrameListenerDecorator {
-  /// A message begins with one byte for its compression, and four for its length.
+  /// The length of a gRPC message's prefix: one byte for its compression, and four for its length.
   private static final int PREFIX_BYTES = 5;
 
   /// The memory for each byte of input. A frame keeps the buffer into which it was read, and
@@ -41,7 +41,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
   private final ClientConnection connection;
   private final int maxMessageBytes;
 
-  /// The length that the present frame announces, if a message begins with it.
+  /// The message length that the current HTTP/2 frame announces, if a message begins with this
+  /// frame.
   private int announced;
 
   private long sinceSurvey;
@@ -134,8 +135,9 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
       return context.withValue(TRACER, this);
     }
 
-    /// The first message of a call reserves its whole length. So it is refused at its start or not
-    /// at all, and never when it has nearly arrived.
+    /// Notes that a message begins to arrive. The first message of a call reserves memory for its
+    /// whole length. So it is refused at its start or not at all, and never when it has nearly
+    /// arrived.
     @Override
     public void inboundMessage(int number) {
       announced =
@@ -144,7 +146,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
               : 0;
     }
 
-    /// gRPC copies no piece of a message, so each piece keeps the buffer into which it was read.
+    /// Counts the memory of a piece of a message that has arrived. gRPC copies no piece of a
+    /// message, so each piece keeps the buffer into which it was read.
     @Override
     public void inboundWireSize(long more) {
       arrived += Math.max(more, InputTurns.MAX_BYTES);

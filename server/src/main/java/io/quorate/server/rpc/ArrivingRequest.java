@@ -17,11 +17,13 @@ public final class ArrivingRequest {
   private boolean isChanged;
   private volatile boolean isRefused;
 
-  // Only on the node loop
+  // The following fields are used only on the node loop.
   private Charge charge = Charge.NONE;
   private long counted;
 
-  /// @param connection null for a channel that has no account
+  /// Creates the counter for the arriving requests of one call.
+  ///
+  /// @param connection the client's connection; null for a channel that has no account
   /// @param refusal ends the call
   public ArrivingRequest(@Nullable ClientConnection connection, Consumer<RpcError> refusal) {
     this.connection = connection;
@@ -39,7 +41,7 @@ public final class ArrivingRequest {
     return isRefused;
   }
 
-  /// Sets the number of bytes that the request keeps now. It must be 0 in the end.
+  /// Sets the number of bytes that the arriving request holds now. The last call must set it to 0.
   public void hold(long bytes) {
     held = bytes;
 
@@ -77,8 +79,8 @@ public final class ArrivingRequest {
     }
   }
 
-  /// Refuses the request, unless it has arrived completely meanwhile. It is then checked like any
-  /// other.
+  /// Refuses the request, unless it has arrived completely meanwhile. A complete request is checked
+  /// like any other.
   private void refuse() {
     if (held > 0 && !isRefused) {
       isRefused = true;

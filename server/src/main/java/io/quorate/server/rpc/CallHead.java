@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What the node needs of a call's headers and connection. It is read on the connection's loop.
 ///
-/// @param metadata a status if a header is not valid
+/// @param metadata the parsed metadata, or an error status if a header is not valid
 /// @param clientVersion null if the client has sent none
 /// @param timeoutNanos the time that the client waits for the answer
 record CallHead(
@@ -65,6 +65,8 @@ record CallHead(
     return charge;
   }
 
+  /// Returns the call's metadata, or refuses the call if they are not valid.
+  ///
   /// @return null if a header is not valid; then the call has been refused
   Rpc.@Nullable Metadata metadataOr(Responder call) {
     if (metadata.hasValue()) {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param address the IP address; empty if it is unknown
 /// @param commonName the CN of the verified certificate, which may be empty; null if no certificate
 ///   may name a user
-/// @param tenantUser the same for a certificate that may name only a tenant's user
+/// @param tenantUser the CN of a certificate that may name only a tenant's user; null if there is
+///   none
 /// @param isDirect whether Quorate's client has made the HTTP/2 connection itself, and no proxy
 /// @param group the group that the listen URL names; null if it names none
 /// @param isVouchedFor whether the client has a verified certificate, or the node's own address

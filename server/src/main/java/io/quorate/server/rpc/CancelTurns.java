@@ -13,15 +13,16 @@ import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cancels the calls of a closed connection in turns, between which the loop reads its sockets.
+/// Cancels the calls of a closed connection in batches, between which the loop reads its sockets.
 ///
 /// gRPC would cancel them all in one task. That takes 20 µs for each call, so a client that has
-/// leaked many streams would stop a busy node for so long that the others elect new leaders.
+/// leaked many streams would stop a busy node for so long that the other nodes elect new leaders.
 final class CancelTurns extends ChannelInboundHandlerAdapter {
-  /// The calls that a loop cancels in one iteration, for all its connections together.
+  /// The maximum number of calls that a loop cancels in one iteration, for all its connections
+  /// together.
   static final int TURN_CALLS = 512;
 
-  /// gRPC itself cancels the calls of a connection that has no more than this.
+  /// If a closed connection has no more than this many calls, gRPC itself cancels them.
   private static final int FEW_CALLS = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(CancelTurns.class);
@@ -75,7 +76,8 @@ final class CancelTurns extends ChannelInboundHandlerAdapter {
           closed.cancel(closed.streams.remove());
         }
       } catch (Exception e) {
-        LOG.warn("cannot cancel a call of a closed connection", e); // the others must still end
+        // The failure is only logged, because the other calls must still end.
+        LOG.warn("cannot cancel a call of a closed connection", e);
       }
     }
     if (!waiting.isEmpty()) {
@@ -83,12 +85,14 @@ final class CancelTurns extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Netty has removed gRPC's handler from the pipeline by now, so this record calls it directly.
+  /// A closed connection whose calls wait to be cancelled. Netty has removed gRPC's handler from
+  /// the pipeline by now, so this record calls it directly.
   private record Closed(
       Http2ConnectionHandler grpc, ChannelHandlerContext context, Queue<Http2Stream> streams) {
     void cancel(Http2Stream stream) {
-      stream.resetSent(); // so that Netty does not try to send a reset
-      // gRPC logs a warning for each other error code.
+      // The stream is marked as reset, so that Netty does not try to send a reset.
+      stream.resetSent();
+      // The error code is `STREAM_CLOSED`, because gRPC logs a warning for every other code.
       var why = Http2Exception.streamError(stream.id(), Http2Error.STREAM_CLOSED, "disconnected");
       grpc.onError(context, false, why);
       stream.close();

@@ -20,7 +20,7 @@ public final class ClientConnection {
   private final AccountTree accounts;
   private final ClientLoops loops;
 
-  /// Null until the node loop first needs it.
+  /// The connection's account, or null until the node loop first needs it.
   private @Nullable Client client;
 
   /// The requests whose size has changed in this turn of the connection's loop.
@@ -61,7 +61,8 @@ public final class ClientConnection {
   /// the client.
   private void abort() {
     if (channel.isOpen() && !channel.isRegistered()) {
-      onNode(this::abort); // it was just accepted, and has no loop yet
+      // The connection was just accepted and has no loop yet, so the abort is retried later.
+      onNode(this::abort);
       return;
     }
     onOwnLoop(() -> {
@@ -86,7 +87,8 @@ public final class ClientConnection {
     }
   }
 
-  /// See [Client#onSent]. Any thread may call it.
+  /// Reports to the connection's account that bytes were sent; see [Client#onSent]. Any thread may
+  /// call this method.
   void onSent(long bytes) {
     onNode(() -> client().onSent(bytes));
   }
@@ -115,7 +117,7 @@ public final class ClientConnection {
     try {
       loop.execute(task);
     } catch (RejectedExecutionException e) {
-      // The node has stopped, and has closed its connections.
+      // The task is dropped, because the node has stopped and has closed its connections.
     }
   }
 }

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The loops that own the connections of clients, and their links to the node loop.
 public final class ClientLoops {
-  /// A client loop stops reading while this much waits for the node loop. That bounds the memory,
-  /// and the length of the node's next turn.
+  /// A client loop stops reading while this many bytes wait for the node loop. That bounds the
+  /// memory, and the length of the node's next turn.
   private static final long WAITING_BYTES = 1 << 20;
 
-  /// Both directions between a client loop and the node loop.
+  /// The mailboxes in both directions between a client loop and the node loop.
   record Link(
       SingleThreadEventLoop client, SingleThreadEventLoop node, Mailbox toNode, Mailbox toClient) {}
 
@@ -21,8 +21,10 @@ public final class ClientLoops {
   private final EventLoopGroup group;
   private final List<Link> links = new ArrayList<>();
 
-  /// @param node has one loop
-  /// @param clients the same as `node` if that loop also owns the connections
+  /// Links each client loop to the node loop.
+  ///
+  /// @param node the group with the node loop as its only loop
+  /// @param clients the client loops; the same as `node` if the node loop also owns the connections
   public ClientLoops(EventLoopGroup node, EventLoopGroup clients) {
     this.node = (SingleThreadEventLoop) node.next();
     this.group = clients;
@@ -45,12 +47,12 @@ public final class ClientLoops {
     return group;
   }
 
-  /// Runs a task on the node loop, after the current one.
+  /// Returns an executor that runs a task on the node loop, after the current task.
   public Executor node() {
     return node;
   }
 
-  /// The link of the loop that calls; null for the node loop.
+  /// Returns the link of the client loop on which this method is called, or null on the node loop.
   @Nullable Link current() {
     for (var link : links) {
       if (link.client.inEventLoop()) {

@@ -36,9 +36,9 @@ public final class ClientPort {
   /// connection have more data under way.
   private static final int WINDOW_BYTES = 1 << 20;
 
-  /// A connection that cancels more calls within [#RESET_SECONDS] is closed, because each costs the
-  /// node more than the client. The limit is high, because etcd's client cancels a stream for each
-  /// single renewal of a lease.
+  /// The maximum number of calls that a connection may cancel within [#RESET_SECONDS]. A connection
+  /// that cancels more is closed, because each cancellation costs the node more than the client.
+  /// The limit is high, because etcd's client cancels a stream for each single renewal of a lease.
   private static final int MOST_RESETS = 50_000;
 
   private static final int RESET_SECONDS = 10;
@@ -85,7 +85,8 @@ public final class ClientPort {
             .withChildOption(ChannelOption.ALLOCATOR, KeptBuffers.ALLOCATOR)
             .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new InputTurns())
             .protocolNegotiator(firstBytes)
-            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS) // FirstBytes has its own
+            // gRPC's handshake timeout is off, because `FirstBytes` has its own timeout.
+            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
             .maxRstFramesPerWindow(MOST_RESETS, RESET_SECONDS)
             .maxInboundMessageSize(maxMessageBytes)
             .maxInboundMetadataSize(METADATA_BYTES)
@@ -112,14 +113,15 @@ public final class ClientPort {
     return ServerInterceptors.intercept(service, new LibraryCalls());
   }
 
-  /// gRPC treats the maximum duration as "never".
+  /// Returns the keepalive interval for gRPC in nanoseconds. An interval of zero becomes the
+  /// maximum duration, which gRPC treats as "never".
   private static long interval(ServerConfig.Keepalive keepalive) {
     return keepalive.interval().isZero() ? Long.MAX_VALUE : keepalive.interval().toNanos();
   }
 
   /// Closes the new connections of etcd's clients while a condition holds. Called before [#start].
   ///
-  /// @param condition asked on the connection's loop
+  /// @param condition evaluated on the connection's loop
   public void turnAwayWhile(BooleanSupplier condition) {
     turnsAway = condition;
   }
@@ -151,6 +153,8 @@ public final class ClientPort {
       return attributes;
     }
 
+    /// Stops counting a gRPC connection that has ended.
+    ///
     /// @param attributes null if the connection never became ready, as with HTTP/1
     @Override
     public void transportTerminated(@Nullable Attributes attributes) {
@@ -193,7 +197,8 @@ public final class ClientPort {
     }
   }
 
-  /// Reflection v1alpha, which etcd's and most other tools still use instead of v1.
+  /// Returns gRPC's reflection service in version v1alpha, which etcd's tools and most others still
+  /// use instead of v1.
   @SuppressWarnings("deprecation")
   private static BindableService olderReflection() {
     return ProtoReflectionService.newInstance();

@@ -29,7 +29,10 @@ final class CrossingCall {
 
   private record Request(InputStream message, int bytes) {}
 
-  /// @param openCharge is for the requests that wait on the node loop
+  /// Creates both halves of a call.
+  ///
+  /// @param openCharge opens the charge that counts the memory of the requests that wait on the
+  ///   node loop
   CrossingCall(
       ClientLoops.Link link, ServerCall<InputStream, Response> call, Supplier<Charge> openCharge) {
     this.link = link;
@@ -38,7 +41,7 @@ final class CrossingCall {
     this.node = new OnNodeLoop();
   }
 
-  /// Called on the client loop.
+  /// Starts the call, and returns its gRPC listener. Called on the client loop.
   ///
   /// @param handler starts the call on the node loop
   ServerCall.Listener<InputStream> start(

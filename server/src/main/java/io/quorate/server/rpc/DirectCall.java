@@ -32,10 +32,11 @@ public final class DirectCall {
   /// The bytes of responses that the client has not taken yet.
   private final AtomicLong unread = new AtomicLong();
 
-  /// The handler sends no more while this much is unread.
+  /// The flow-control window for responses: the handler sends no more while this many bytes are
+  /// unread.
   private volatile long window = Long.MAX_VALUE;
 
-  // Only on the node loop
+  // The following fields are used only on the node loop.
   private final Deque<Bytes> requests = new ArrayDeque<>(2);
   private @Nullable OnNodeLoop call;
   private boolean hasLastRequest;
@@ -58,7 +59,9 @@ public final class DirectCall {
     });
   }
 
-  /// @param request must not be changed afterwards
+  /// Sends a request of this call to the node.
+  ///
+  /// @param request the encoded request, which must not be changed afterwards
   public void send(byte[] request) {
     if (request.length > maxMessageBytes) {
       var text =
@@ -72,7 +75,7 @@ public final class DirectCall {
     });
   }
 
-  /// No further request follows.
+  /// Tells the node that no further request follows.
   public void halfClose() {
     toNode(() -> {
       hasLastRequest = true;
@@ -80,7 +83,7 @@ public final class DirectCall {
     });
   }
 
-  /// The client has taken a response of this size.
+  /// Reports that the client has consumed a response of the given size.
   public void onTaken(int bytes) {
     long left = unread.addAndGet(-bytes);
     if (left < window && left + bytes >= window) {
@@ -119,7 +122,7 @@ public final class DirectCall {
 
   private void deliver() {
     if (call == null) {
-      return; // the port has refused the call
+      return; // The port has refused the call, so there is no handler to deliver to.
     }
     while (call.wantsRequest() && !requests.isEmpty()) {
       call.pass(BytesMarshaller.INSTANCE.stream(requests.removeFirst()));

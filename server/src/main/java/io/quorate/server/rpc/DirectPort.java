@@ -40,11 +40,13 @@ public final class DirectPort {
     this.maxMessageBytes = maxRequestBytes + EtcdServices.MESSAGE_OVERHEAD;
   }
 
-  /// Whether it takes new calls.
+  /// Whether the port accepts new calls.
   public boolean isOpen() {
     return isOpen;
   }
 
+  /// Starts a call of a method.
+  ///
   /// @param method the full name, such as `etcdserverpb.KV/Put`
   public DirectCall open(String method, Map<String, String> metadata, Listener listener) {
     var headers = new Metadata();
@@ -64,7 +66,7 @@ public final class DirectPort {
     return call;
   }
 
-  /// Takes no new calls. Running ones are still answered.
+  /// Stops accepting new calls. Running calls are still answered.
   public void shutDown() {
     isOpen = false;
   }

@@ -35,8 +35,9 @@ import java.util.function.Supplier;
 final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator {
   private static final byte[] PREFACE = {'P', 'R', 'I'};
 
-  /// A connection is closed unless it has begun HTTP/1, or sent HTTP/2's settings, within this
-  /// time. It replaces gRPC's own timeout, which would also end the HTTP/1 connections.
+  /// The time within which a new connection must begin HTTP/1 or send HTTP/2's settings; otherwise
+  /// it is closed. This limit replaces gRPC's own timeout, which would also end the HTTP/1
+  /// connections.
   private static final int SECONDS_TO_SPEAK = 10;
 
   private static final Attributes.Key<Runnable> ON_READY = Attributes.Key.create("on-ready");
@@ -57,6 +58,8 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   /// The open gRPC connections.
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
+  /// Creates the protocol detection for a client port.
+  ///
   /// @param http the channel handlers for HTTP/1, in pipeline order; empty if HTTP/1 connections
   ///   are closed
   /// @param turnsAway whether only Quorate's client may use gRPC at present
@@ -81,7 +84,7 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
     Objects.requireNonNull(connection.get(ON_READY)).run();
   }
 
-  /// Whether the settings of a gRPC connection have the mark of Quorate's client.
+  /// Whether the HTTP/2 settings of a gRPC connection identify Quorate's own client.
   static boolean isMarked(Attributes connection) {
     return Objects.requireNonNull(connection.get(IS_MARKED));
   }

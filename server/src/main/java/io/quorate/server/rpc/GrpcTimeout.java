@@ -20,7 +20,9 @@ public final class GrpcTimeout extends ServerStreamTracer.Factory {
 
   GrpcTimeout() {}
 
-  /// @return nanoseconds; negative if the text is malformed
+  /// Parses the value of a `grpc-timeout` header.
+  ///
+  /// @return the timeout in nanoseconds; negative if the text is malformed
   public static long parse(String text) {
     int digits = text.length() - 1;
     if (digits < 1 || digits > MAX_DIGITS) {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class ImitatedCall extends ServerCall<InputStream, Response> {
   private final MethodDescriptor<InputStream, Response> method;
 
-  /// Null before the start, and after the handler has been told the end.
+  /// The call's handler. It is null before the call starts, and after the handler has been told
+  /// that the call has ended.
   private @Nullable Listener<InputStream> handler;
 
   private int demand;
@@ -29,25 +30,25 @@ public abstract class ImitatedCall extends ServerCall<InputStream, Response> {
     this.method = method;
   }
 
-  /// The handler has asked for more requests.
+  /// Called when the handler has asked for more requests.
   protected abstract void onDemand();
 
   protected abstract void send(Response response);
 
-  /// Whether the client has read enough of the responses.
+  /// Whether the client has read enough of the responses for the handler to send more.
   protected abstract boolean hasRoom();
 
-  /// The handler has ended the call. [#complete] or [#cancel] should follow later.
+  /// Called when the handler has ended the call. [#complete] or [#cancel] should follow later.
   protected abstract void onClose(Status status, Metadata trailers);
 
-  // From the client
+  // The methods below pass the client's events to the handler.
 
   public final void start(
       Function<ServerCall<InputStream, Response>, Listener<InputStream>> starter) {
     handler = starter.apply(this);
   }
 
-  /// Whether the handler has started, and has not been told the end.
+  /// Whether the handler has started, and has not yet been told that the call has ended.
   public final boolean hasHandler() {
     return handler != null;
   }
@@ -78,7 +79,7 @@ public abstract class ImitatedCall extends ServerCall<InputStream, Response> {
     }
   }
 
-  /// The client has read responses, so the handler may send more.
+  /// Tells the handler that it may send more, after the client has read responses.
   public final void onResponsesRead() {
     if (handler != null && isReady()) {
       handler.onReady();
@@ -103,7 +104,7 @@ public abstract class ImitatedCall extends ServerCall<InputStream, Response> {
     }
   }
 
-  // From the handler
+  // The methods below are called by the handler.
 
   @Override
   public final void request(int count) {

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 /// loop can decode in a few milliseconds. A full buffer can hold a thousand calls, and a node that
 /// has just started would need a second for them. Other nodes would then elect new leaders.
 ///
-/// It measures the CPU time of the thread, because a pause of the node says nothing about the
-/// connection that was being read.
+/// This class measures the CPU time of the thread, because a pause of the node says nothing about
+/// the connection that was being read.
 public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
   static final int MAX_BYTES = 32 << 10;
 
@@ -32,8 +32,8 @@ public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
     this.cpuNanos = cpuNanos;
   }
 
-  /// The bean is in a class of its own, so that it is loaded at its first use, and the start of a
-  /// node does not wait for that.
+  /// Holds the bean that measures a thread's CPU time. The bean is in a class of its own, so that
+  /// it is loaded at its first use, and the start of a node does not wait for that.
   private static final class ThreadClock {
     static final ThreadMXBean BEAN = ManagementFactory.getThreadMXBean();
   }
@@ -60,7 +60,8 @@ public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
     @Override
     public void lastBytesRead(int bytes) {
       super.lastBytesRead(bytes);
-      // Reading the clock takes a system call, which single calls should not pay for.
+      // Only large reads are timed, because reading the CPU clock takes a system call, which a read
+      // with a single request should not pay for.
       if (bytes >= Math.min(size, FIRST_BYTES)) {
         timedBytes = bytes;
         beganAt = cpuNanos.getAsLong();

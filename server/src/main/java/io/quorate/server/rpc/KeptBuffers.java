@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class KeptBuffers extends AbstractByteBufAllocator {
   static final KeptBuffers ALLOCATOR = new KeptBuffers();
 
-  /// gRPC asks for at most this size at a time.
+  /// The size of a kept buffer. gRPC asks for at most this size at a time.
   private static final int BUFFER_BYTES = 1 << 20;
 
   private static final int MAX_BUFFERS = 8;

@@ -9,8 +9,9 @@ import java.io.InputStream;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Copies large responses of unary calls to the network buffers outside the loops, where other
-/// calls would wait for that. The thread and its buffers exist only while they are in use.
+/// Copies large responses of unary calls to the network buffers outside the event loops, because
+/// other calls would have to wait for a copy on a loop. The thread and its buffers exist only while
+/// they are in use.
 final class LargeResponses {
   /// The size from which a response counts as large. Copying a smaller one takes about as long as
   /// waking the thread.

@@ -6,8 +6,9 @@ import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads gzip's header together with the message. grpc-java's decompressor reads it earlier, where
-/// a damaged header ends the call with UNKNOWN.
+/// A gzip decompressor that reads gzip's header only together with the message. grpc-java's
+/// decompressor reads the header earlier, at a point where a damaged header ends the call with
+/// UNKNOWN.
 final class LazyGzip implements Decompressor {
   @Override
   public String getMessageEncoding() {

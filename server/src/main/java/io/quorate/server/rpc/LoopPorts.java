@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The clock, the timers and the log of the accounts.
+/// Provides the clock, the timers and the log for the accounts of callers.
 ///
 /// @param loop the node loop
 /// @param node runs an action as an input of the node

@@ -26,27 +26,32 @@ final class Mailbox {
   private final SingleThreadEventLoop receiver;
   private final long capacityBytes;
 
-  // Only on the sender's loop
+  // The following fields are used only on the sender's loop.
   private final List<Runnable> unsent = new ArrayList<>();
   private long unsentBytes;
 
-  // Guarded by this
+  // The following fields are guarded by this object's monitor.
   private List<Runnable> sent = new ArrayList<>();
   private long sentBytes;
   private boolean isReceiving;
 
-  /// @param capacityBytes the sender's loop pauses while more than this waits for the receiver
+  /// Creates a mailbox from one loop to another.
+  ///
+  /// @param capacityBytes the sender's loop pauses while more than this many bytes wait for the
+  ///   receiver
   Mailbox(SingleThreadEventLoop sender, SingleThreadEventLoop receiver, long capacityBytes) {
     this.sender = sender;
     this.receiver = receiver;
     this.capacityBytes = capacityBytes;
   }
 
-  /// Called on the sender's loop.
+  /// Posts a task that holds no message to the receiver's loop. Called on the sender's loop.
   void post(Runnable task) {
     post(task, 0);
   }
 
+  /// Posts a task to the receiver's loop.
+  ///
   /// @param bytes the size of the message that the task holds
   void post(Runnable task, int bytes) {
     require(sender.inEventLoop(), "a task is posted outside of its loop");
@@ -92,7 +97,8 @@ final class Mailbox {
       try {
         task.run();
       } catch (RuntimeException e) {
-        LOG.warn("a client's call has failed", e); // the tasks of other calls must still run
+        // The failure is only logged, because the tasks of other calls must still run.
+        LOG.warn("a client's call has failed", e);
       }
     }
     if (!receiver.isShutdown()) {
@@ -121,7 +127,7 @@ final class Mailbox {
     try {
       loop.execute(task);
     } catch (RejectedExecutionException e) {
-      // The node has stopped, and has closed its connections.
+      // The task is dropped, because the node has stopped and has closed its connections.
     }
   }
 }

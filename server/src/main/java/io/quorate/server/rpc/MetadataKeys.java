@@ -11,6 +11,8 @@ public final class MetadataKeys {
 
   private MetadataKeys() {}
 
+  /// Returns the cached metadata key with the given name.
+  ///
   /// @param name one of the few names that the node uses, not one that a client chose
   public static Metadata.Key<String> named(String name) {
     return KEYS.computeIfAbsent(

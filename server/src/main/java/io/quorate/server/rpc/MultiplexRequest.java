@@ -9,7 +9,7 @@ import java.util.Map;
 
 /// A request of `quorate.v1.Calls/Multiplex`.
 ///
-/// @param field the number of the field that holds the call; 0 if it cancels one
+/// @param field the number of the field that holds the call; 0 if the request cancels a call
 record MultiplexRequest(long id, Map<String, String> metadata, int field, Bytes call) {
   static MultiplexRequest read(Bytes message) throws MalformedException {
     long id = 0;

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one stream of `quorate.v1.Calls/Multiplex`, on the node loop. Each of its calls reaches
-/// the same handler as one with a stream of its own.
+/// the same handler as a call with a stream of its own.
 final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private static final int MAX_REQUEST_BYTES = 64 << 10;
 
@@ -33,6 +33,8 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
 
   /// Starts the unary call of a request.
   interface Starter {
+    /// Starts the call that a request of the multiplexed stream carries.
+    ///
     /// @return null if this node has no such call
     @Nullable UnaryCall start(MultiplexRequest request, ServerCall<InputStream, Response> call);
   }
@@ -52,7 +54,10 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private boolean hasLastRequest;
   private boolean isOver;
 
-  /// @param isDirect see [CallOrigin#isDirect]
+  /// Starts to serve a multiplexed stream.
+  ///
+  /// @param isDirect whether Quorate's client has connected without a proxy; see
+  ///   [CallOrigin#isDirect]
   MultiplexedCalls(
       ServerCall<InputStream, Response> stream,
       boolean isDirect,
@@ -172,7 +177,8 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
     charge.release();
   }
 
-  /// Takes the place of a gRPC call, and sends its end as one response.
+  /// Takes the place of a gRPC call for one multiplexed call, and sends that call's result as one
+  /// response on the shared stream.
   private final class Answer extends ImitatedCall {
     private final long id;
 

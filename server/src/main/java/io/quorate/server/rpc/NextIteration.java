@@ -6,8 +6,8 @@ import io.netty.channel.SingleThreadEventLoop;
 public final class NextIteration {
   private NextIteration() {}
 
-  /// Runs a task after the loop has read its sockets again. If a task submitted it directly, it
-  /// would run before that.
+  /// Runs a task after the loop has read its sockets again. A task that another task submitted
+  /// directly would run before the sockets are read.
   public static void run(SingleThreadEventLoop loop, Runnable task) {
     loop.executeAfterEventLoopIteration(() -> loop.execute(task));
   }

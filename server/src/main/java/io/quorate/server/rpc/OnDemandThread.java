@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 
 /// One thread that exists only while it is in use. After a shutdown, it drops new tasks.
 public final class OnDemandThread extends ThreadPoolExecutor {
+  /// Creates the executor, whose thread starts with the first task.
+  ///
   /// @param idle the thread ends after this time without a task
   public OnDemandThread(String name, Duration idle) {
     super(

@@ -6,11 +6,12 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.SingleThreadEventLoop;
 
-/// Lets a connection send a large response in turns. Between two turns, the loop reads its sockets
-/// and answers other calls. HTTP/2 then puts those answers before the rest of the response.
+/// Lets a connection send a large response in portions, called turns. Between two turns, the loop
+/// reads its sockets and answers other calls. HTTP/2 then puts those answers before the rest of the
+/// response.
 ///
-/// Without this, a loop would write until the client's window or the socket is full, which may be
-/// many megabytes.
+/// Without these pauses, a loop would write until the client's window or the socket is full, which
+/// may be many megabytes.
 final class OutputTurns extends ChannelOutboundHandlerAdapter {
   static final int TURN_BYTES = 128 << 10;
 
@@ -20,7 +21,8 @@ final class OutputTurns extends ChannelOutboundHandlerAdapter {
 
   private static final int MAX_TURN_BYTES = 2 << 20;
 
-  /// One of the flags that Netty keeps for making a channel unwritable.
+  /// The index of the user-defined writability flag with which this handler makes a Netty channel
+  /// unwritable.
   private static final int FLAG = 1;
 
   private long bytesLeft = TURN_BYTES;
@@ -61,7 +63,8 @@ final class OutputTurns extends ChannelOutboundHandlerAdapter {
   private void setPaused(ChannelHandlerContext context, boolean now) {
     isPaused = now;
     var output = context.channel().unsafe().outboundBuffer();
-    if (output != null) { // null after the channel is closed
+    if (output != null) {
+      // The outbound buffer is null after the channel is closed.
       output.setUserDefinedWritability(FLAG, !now);
     }
   }

@@ -17,7 +17,7 @@ public final class RpcCounters {
   /// Maximum number of distinct client versions, because clients can send any string.
   private static final int CLIENT_VERSIONS = 100;
 
-  /// Upper bounds of durations from 0.1 ms to 52 s.
+  /// The buckets of the histograms of call durations, whose upper bounds range from 0.1 ms to 52 s.
   private static final long FIRST_BOUND = 100_000;
 
   private static final int BOUNDS = 20;
@@ -63,7 +63,7 @@ public final class RpcCounters {
       return name;
     }
 
-    /// The type as named by Go's gRPC: `unary`, `bidi_stream`.
+    /// Returns the method's type as Go's gRPC names it, such as `unary` or `bidi_stream`.
     public String type() {
       return switch (type) {
         case UNARY -> "unary";
@@ -151,6 +151,8 @@ public final class RpcCounters {
       sentBytes += bytes;
     }
 
+    /// Counts a call that has ended with the given status code.
+    ///
     /// @param nanos duration of the call
     void countHandled(Status.Code code, long nanos) {
       handled[code.value()]++;
@@ -195,9 +197,9 @@ public final class RpcCounters {
     return List.copyOf(methods);
   }
 
-  /// The traffic of ZooKeeper's clients.
+  /// Returns the counters for the traffic of ZooKeeper's clients with one tree.
   ///
-  /// @param group as the URL of a port names it
+  /// @param group the tree's group, as the URL of a port names it
   public TreeTraffic tree(String group) {
     return trees.computeIfAbsent(
         group, _ -> new TreeTraffic(System::nanoTime, treeReads, treeWrites));

@@ -75,6 +75,8 @@ public final class RpcServices {
   private final Map<String, ServerMethodDefinition<InputStream, Response>> methods =
       new HashMap<>();
 
+  /// Defines the gRPC services for the node's methods.
+  ///
   /// @param node runs the handlers; a stopped node runs none and never answers
   /// @param certificatesNameUsers whether the node gets the CN of a verified certificate
   public RpcServices(
@@ -98,7 +100,8 @@ public final class RpcServices {
     return Map.copyOf(methods);
   }
 
-  /// A method that gRPC and JSON do not offer; empty if the node is out of service.
+  /// Returns the definition of a method that gRPC and the JSON gateway do not expose. The result is
+  /// empty if the node is out of service.
   public Optional<ServerMethodDefinition<InputStream, Response>> unlisted(
       MethodDescriptor<?, ?> method) {
     return rpcs.offers(method.getFullMethodName())
@@ -116,10 +119,14 @@ public final class RpcServices {
     return open;
   }
 
+  /// Registers the services and their helpers with a gRPC server.
+  ///
   /// @param maxStreams the limit for the open calls of a connection
   void addTo(ServerBuilder<?> server, long maxStreams) {
     server.addServices(services);
-    if (maxStreams > WriteLimits.MAX_MULTIPLEXED_CALLS) { // one stream must not evade the limit
+    if (maxStreams > WriteLimits.MAX_MULTIPLEXED_CALLS) {
+      // Multiplexing is offered only if the limit of open calls per connection is above that of a
+      // multiplexed stream, because one stream must not evade the limit.
       server.addService(multiplexing());
     }
     server.addStreamTracerFactory(ArrivingMessages.TRACERS);
@@ -229,12 +236,12 @@ public final class RpcServices {
         ServerCall<InputStream, Response> call, CallHead head, Arrival arrival);
   }
 
-  /// The requests of a call while they arrive.
+  /// Counts the memory of a call's requests while they are still arriving.
   private final class Arrival {
     final ArrivingRequest request;
 
-    /// Ends the call. The node loop sets this field when the call starts, which is before any
-    /// refusal reaches that loop.
+    /// The action that ends the call if its request is refused. The node loop sets this field when
+    /// the call starts, which is before any refusal reaches that loop.
     Consumer<RpcError> refusal = _ -> {};
 
     Arrival(ServerCall<?, ?> call, CallHead head) {
@@ -282,7 +289,7 @@ public final class RpcServices {
               }
             });
     onStarted(counter, head);
-    call.request(2); // a second message is refused
+    call.request(2); // Two messages are requested, so that a second one is noticed and refused.
     return unaryCall;
   }
 

@@ -18,7 +18,7 @@ public final class Statuses {
   /// triple a text.
   private static final int MAX_TEXT_BYTES = 2_000;
 
-  /// The number of characters that remain at each end of a longer text.
+  /// The number of characters that are kept at each end when a status text is shortened.
   private static final int KEPT = 300;
 
   private Statuses() {}
@@ -27,7 +27,8 @@ public final class Statuses {
     return of(why.code().number(), why.text());
   }
 
-  /// Also adds the name of the error to the metadata of its call.
+  /// Converts an error to a gRPC status, and adds the name of the error to the metadata of its
+  /// call.
   static Status of(RpcError why, Responder call) {
     if (why.reason() != null) {
       call.metadata(Headers.ERROR, why.reason().name());

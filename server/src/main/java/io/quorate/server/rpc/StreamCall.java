@@ -72,6 +72,8 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   /// The events that were handled at once since the last postponed one.
   private int immediate;
 
+  /// Creates the server's side of a streaming call.
+  ///
   /// @param node runs the handlers at once; a stopped node runs none
   /// @param loop runs a task on the node loop, after the current one
   StreamCall(
@@ -191,7 +193,7 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
     onComplete();
   }
 
-  /// The last responses have left, or are discarded.
+  /// Called when the last responses have been sent or discarded.
   @Override
   public void onComplete() {
     if (!hasLeft) {

@@ -32,6 +32,8 @@ public final class TreeTraffic {
   private long minNanos;
   private long maxNanos;
 
+  /// Creates the counters for one tree.
+  ///
   /// @param reads takes the duration of each read of znodes, and `writes` that of each write
   TreeTraffic(LongSupplier clock, DurationHistogram reads, DurationHistogram writes) {
     this.clock = clock;
@@ -43,12 +45,12 @@ public final class TreeTraffic {
     return connections;
   }
 
-  /// The number of frames, including handshakes and pings.
+  /// The number of frames received from clients, including handshakes and pings.
   public long received() {
     return received;
   }
 
-  /// The number of frames, including events.
+  /// The number of frames sent to clients, including events.
   public long sent() {
     return sent;
   }
@@ -58,7 +60,8 @@ public final class TreeTraffic {
     return outstanding;
   }
 
-  /// All zero before the first reply.
+  /// Returns the minimum, mean and maximum latency of requests. All are zero before the first
+  /// reply.
   public Latency latency() {
     return new Latency(minNanos, (long) (sumNanos / Math.max(1, answered)), maxNanos);
   }
@@ -96,8 +99,8 @@ public final class TreeTraffic {
     }
   }
 
-  /// Calls an action for each frame of a message. The buffer has just the content of that frame
-  /// remaining.
+  /// Calls an action for each frame of a message. The remaining bytes of the buffer that the action
+  /// gets are exactly the content of that frame.
   private static void forEachFrame(Bytes message, Consumer<ByteBuffer> action) {
     var frames = message.asByteBuffer();
     int end = frames.limit();
@@ -121,7 +124,7 @@ public final class TreeTraffic {
     @Override
     public void onRequest(Bytes message) {
       if (LoginResult.isOne(message)) {
-        return; // a login result comes from the listener, and has no frames
+        return; // A login result comes from the listener and has no frames, so it is not counted.
       }
       long now = clock.getAsLong();
       forEachFrame(

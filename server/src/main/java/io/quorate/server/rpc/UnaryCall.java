@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A unary call.
+/// The server's side of a gRPC call with one request and one response.
 final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Reply {
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
@@ -39,6 +39,8 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   private @Nullable Metadata trailers;
   private @Nullable Runnable whenCancelled;
 
+  /// Creates the server's side of a unary call.
+  ///
   /// @param node runs what the call does when it is cancelled
   /// @param openCharge takes the action that ends the call if it is evicted
   /// @param rpc handles the request and answers through this call
@@ -71,7 +73,9 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
       var message = BytesMarshaller.INSTANCE.parse(stream);
       request = message;
       counter.countReceived(message.length());
-      charge.add(message.length()); // the client may never end its side of the call
+      // The waiting request counts in the client's account, because the client may never end its
+      // side of the call.
+      charge.add(message.length());
     } catch (StatusRuntimeException e) {
       close(e.getStatus());
     }
@@ -168,7 +172,8 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
     }
     var response = new Response(head, body);
     if (response.length() > Prices.SMALL_RESPONSE_BYTES && !charge.hasRoom(response.length())) {
-      trailers = null; // they belong to the response
+      // The trailers are dropped, because they belong to the response that is not sent.
+      trailers = null;
       fail(Failure.TOO_MUCH_UNREAD);
       return;
     }

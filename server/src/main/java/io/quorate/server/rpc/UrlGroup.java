@@ -18,7 +18,7 @@ public final class UrlGroup {
     listener.attr(OF_LISTENER).set(group);
   }
 
-  /// Null if the URL of a connection names no group.
+  /// Returns the group that the listen URL of a connection names, or null if it names none.
   static @Nullable String of(Channel connection) {
     var listener = connection.parent();
     return listener == null ? null : listener.attr(OF_LISTENER).get();

@@ -12,8 +12,8 @@ import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/// Unpacks a snapshot. Its first bytes tell the method, because the file of the backup command has
-/// no suffix.
+/// Decompresses a snapshot of ZooKeeper. The compression method is detected from the first bytes,
+/// because the file that the backup command writes has no suffix.
 final class Compression {
   private static final Bytes GZIP = Bytes.of(new byte[] {0x1f, (byte) 0x8b});
   private static final Bytes SNAPPY = Bytes.of(new byte[] {(byte) 0x82, 'S', 'N', 'A', 'P'});
@@ -37,7 +37,8 @@ final class Compression {
         : in;
   }
 
-  /// The stream format of snappy-java after its header: each block follows its length.
+  /// Decodes the stream format of snappy-java after its header: each block is preceded by its
+  /// length.
   private static final class SnappyBlocks extends InputStream {
     /// The limit for an unpacked block. ZooKeeper's blocks have 32 KiB.
     private static final int MAX_BLOCK_BYTES = 1 << 20;
@@ -64,7 +65,9 @@ final class Compression {
       return count;
     }
 
-    /// @return false at the end
+    /// Decompresses the next block if the current one is used up.
+    ///
+    /// @return false at the end of the stream
     private boolean fill() throws IOException {
       while (!block.isReadable() && in.available() > 0) {
         var packed = in.readNBytes(Math.clamp(in.readInt(), 0, MAX_BLOCK_BYTES));

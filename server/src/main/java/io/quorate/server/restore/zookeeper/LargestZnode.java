@@ -6,7 +6,8 @@ import io.quorate.base.Bytes;
 ///
 /// @param bytes the length of its data
 public record LargestZnode(String path, int bytes) {
-  /// Enough for the other fields of a request or of a reply.
+  /// An allowance in bytes for the fields of a request or reply other than the znode's path and
+  /// data.
   private static final int OVERHEAD_BYTES = 128;
 
   public int requestBytes() {

@@ -11,7 +11,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.zip.Adler32;
 
-/// A log of ZooKeeper, which is read at any position. It may be larger than an array.
+/// A memory-mapped transaction log of ZooKeeper, which can be read at any position. It may be
+/// larger than an array.
 final class MappedFile implements AutoCloseable {
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
@@ -21,7 +22,7 @@ final class MappedFile implements AutoCloseable {
   private final Arena arena;
   private final MemorySegment content;
 
-  @SuppressWarnings("MustBeClosedChecker") // close() closes the arena
+  @SuppressWarnings("MustBeClosedChecker") // The `close` method closes the arena.
   MappedFile(Path path) throws IOException {
     try (var file = FileChannel.open(path)) {
       arena = Arena.ofConfined();
@@ -53,7 +54,7 @@ final class MappedFile implements AutoCloseable {
     return content.get(ValueLayout.JAVA_BYTE, position);
   }
 
-  /// A copy, which outlives the file.
+  /// Returns a copy of a range of the file. The copy stays valid after the file is closed.
   Bytes bytes(long position, int length) throws MalformedException {
     requireWithin(position, length);
     return Bytes.of(content.asSlice(position, length).toArray(ValueLayout.JAVA_BYTE));

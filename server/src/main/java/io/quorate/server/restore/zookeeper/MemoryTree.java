@@ -62,12 +62,16 @@ final class MemoryTree {
     znodes.remove(path);
   }
 
+  /// Applies a change to the metadata of a znode, and keeps its data.
+  ///
   /// @return false if the znode is missing
   boolean change(Bytes path, UnaryOperator<Znode> change) {
     return znodes.computeIfPresent(path, (_, old) -> new Stored(change.apply(old.znode), old.data))
         != null;
   }
 
+  /// Replaces the data of a znode.
+  ///
   /// @return false if the znode is missing
   boolean setData(Bytes path, Znode.Content content, @Nullable Bytes data) {
     var old = znodes.get(path);
@@ -111,7 +115,7 @@ final class MemoryTree {
     return parent.with(new Znode.Children(before.pzxid(), before.made(), before.count() + 1));
   }
 
-  /// By path, so parents come before their children.
+  /// Returns all znodes sorted by path, so parents come before their children.
   SortedMap<Bytes, Stored> znodes() {
     return Collections.unmodifiableSortedMap(znodes);
   }

@@ -18,19 +18,22 @@ final class SnapshotLayout {
   static final int STAT_BYTES = 60;
   static final int SEAL_BYTES = Long.BYTES + Integer.BYTES + 1;
 
-  /// The number of [Acl#OPEN], which is not listed.
+  /// The number by which a snapshot refers to [Acl#OPEN]. That ACL is not in the snapshot's list of
+  /// ACLs.
   static final long OPEN_ACL = -1;
 
   private static final long CONTAINER_OWNER = Long.MIN_VALUE;
 
-  /// The owner of a znode with a TTL has these bits above the TTL.
+  /// The marker bits for a znode with a TTL. Such a znode's owner field has these bits above the
+  /// TTL.
   private static final long TTL_MARK = 0xffL << 56;
 
   private static final long TTL_MARK_OF_3_5_3 = 0x80L << 56;
 
   private SnapshotLayout() {}
 
-  /// The stored `cversion` counts only the created children. The file has no number of children.
+  /// Writes a znode's `Stat` as a snapshot stores it. The stored `cversion` counts only the created
+  /// children. The file does not store the number of children.
   static void writeStat(Znode znode, WireWriter out) {
     out.u64(znode.czxid());
     out.u64(znode.content().mzxid());

@@ -29,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotLoader {
   private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
 
-  /// Since 3.6, a zxid with its digest may follow the seal. It has a seal of its own.
+  /// The size of an optional trailer: since ZooKeeper 3.6, a zxid with its digest may follow the
+  /// seal (the checksum after the znodes). This trailer has a seal of its own.
   private static final int DIGEST_BYTES = 2 * Long.BYTES + Integer.BYTES + SEAL_BYTES;
 
-  /// Since 3.9, the last zxid may follow in the same way.
+  /// The size of a further optional trailer: since ZooKeeper 3.9, the last zxid may follow the seal
+  /// too, again with a seal of its own.
   private static final int LAST_ZXID_BYTES = Long.BYTES + SEAL_BYTES;
 
   private static final int ZNODES_PER_PROGRESS = 1024;

@@ -13,8 +13,8 @@ import java.util.zip.CheckedOutputStream;
 
 /// Writes a snapshot of ZooKeeper ([SnapshotLayout]) without sessions.
 ///
-/// No digest follows the seal, so ZooKeeper reads the file whatever its settings are. A ZooKeeper
-/// that does not expect a digest would treat one as damage.
+/// No digest follows the seal (the checksum after the znodes), so ZooKeeper reads the file whatever
+/// its settings are. A ZooKeeper that does not expect a digest would treat one as damage.
 final class SnapshotWriter {
   private static final int BUFFER_BYTES = 1 << 16;
 

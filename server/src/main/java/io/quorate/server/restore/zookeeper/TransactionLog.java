@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// Reads one log file of ZooKeeper. A record is a checksum, a length, a transaction and the letter
-/// `B`. Zeros follow the last one.
+/// `B`. Zeros follow the last record.
 final class TransactionLog {
   private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -16,13 +16,15 @@ final class TransactionLog {
 
   private TransactionLog() {}
 
+  /// Passes each intact transaction of a log file to the receiver.
+  ///
   /// @return whether the file is empty or ends with an incomplete record, as after a crash
   /// @throws MalformedException if a record before the last one is damaged
   static boolean read(Path path, Receiver receiver) throws IOException, MalformedException {
     try (var file = new MappedFile(path)) {
       if (file.size() < FileHeader.BYTES || file.longAt(0) == 0) {
         requireNoRecordFrom(file, 0);
-        return true; // ZooKeeper has stopped before its first flush
+        return true; // The log has no header, because ZooKeeper stopped before its first flush.
       }
       FileHeader.LOG.require(file.bytes(0, FileHeader.BYTES));
       long position = FileHeader.BYTES;
@@ -35,10 +37,11 @@ final class TransactionLog {
     }
   }
 
-  /// The length of the transaction; 0 unless an intact record begins at the position.
+  /// Returns the length of the transaction in the record at a position, or 0 if no intact record
+  /// begins there.
   private static int lengthAt(MappedFile file, long position) throws MalformedException {
     if (position + HEAD_BYTES > file.size() || file.intAt(position) != 0) {
-      return 0; // the checksum has only 32 bits
+      return 0; // A record must begin with four zero bytes, because its checksum has only 32 bits.
     }
     int length = file.intAt(position + Long.BYTES);
     long start = position + HEAD_BYTES;
@@ -64,7 +67,7 @@ final class TransactionLog {
   /// Fails if an intact record begins at or after a position. It tries each position, because a
   /// damaged length does not show where the next record begins.
   ///
-  /// @return whether any byte is not zero
+  /// @return whether any byte from that position on is not zero
   private static boolean requireNoRecordFrom(MappedFile file, long start)
       throws MalformedException {
     boolean hasRemains = false;

@@ -17,7 +17,8 @@ import java.util.function.UnaryOperator;
 final class TxnLogReplay {
   private static final int OPEN_SESSION = -10;
 
-  /// The parent's number of created children, in a transaction that does not state it.
+  /// The placeholder for the parent's number of created children, if a transaction does not state
+  /// that number.
   private static final int NOT_STATED = -1;
 
   private static final int DIGEST_BYTES = Integer.BYTES + Long.BYTES;
@@ -29,6 +30,8 @@ final class TxnLogReplay {
   private long time;
   private boolean hasMissedZnodes;
 
+  /// Prepares to apply transactions to the tree of a snapshot.
+  ///
   /// @param zxid the zxid of the snapshot
   TxnLogReplay(MemoryTree tree, long zxid) {
     this.tree = tree;
@@ -55,7 +58,7 @@ final class TxnLogReplay {
   void apply(Bytes transaction) throws MalformedException {
     var in = new WireReader(transaction);
     session = in.u64();
-    in.u32(); // the client's number for the request
+    in.u32(); // This skips the client's number for the request.
     long next = in.u64();
     lastLogged = Math.max(lastLogged, next);
     if (next <= zxid) {
@@ -134,7 +137,8 @@ final class TxnLogReplay {
     var acl = Acl.CODEC.read(in);
     boolean isEphemeral =
         (opCode == OpCode.CREATE || opCode == OpCode.CREATE_WITH_STAT) && Jute.flag(in);
-    // ZooKeeper 3.4 also reads the logs of 3.3, whose transactions end before this field.
+    // ZooKeeper 3.4 also reads the logs of 3.3, whose transactions end before the field with the
+    // parent's number of created children.
     int made = in.remaining() == 0 ? NOT_STATED : in.u32();
     var lifetime =
         switch (opCode) {

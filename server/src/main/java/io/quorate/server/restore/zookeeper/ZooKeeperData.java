@@ -25,7 +25,8 @@ public final class ZooKeeperData {
   /// The folder for the files in a `dataDir` or a `dataLogDir`.
   public static final String SUBDIRECTORY = "version-2";
 
-  /// Each name ends with a zxid. A compressed snapshot has a suffix.
+  /// Matches the names of ZooKeeper's snapshot files, which end with a zxid as those of its logs
+  /// do. A compressed snapshot has a further suffix.
   private static final Pattern SNAPSHOT =
       Pattern.compile("snapshot\\.([0-9a-f]{1,15})(\\.gz|\\.snappy)?");
 
@@ -127,7 +128,7 @@ public final class ZooKeeperData {
     return logged < ofSnapshot && (int) ofSnapshot != 0;
   }
 
-  /// The files of one kind, by their zxids.
+  /// Lists the snapshots or the logs in a directory, by the zxids in their names.
   private static NavigableMap<Long, Path> list(Path directory, Pattern names) {
     var inner = directory.resolve(SUBDIRECTORY);
     var files = new TreeMap<Long, Path>();
@@ -155,10 +156,10 @@ public final class ZooKeeperData {
     return empty;
   }
 
-  /// The tree, with the zxid of its snapshot.
+  /// Loads the newest intact snapshot, and returns its tree with its zxid.
   ///
-  /// @return null if there is none, and the logs begin with the first transaction of an epoch.
-  ///   ZooKeeper 3.4 writes its first snapshot only after many transactions
+  /// @return null if there is no intact snapshot, and the logs begin with the first transaction of
+  ///   an epoch. ZooKeeper 3.4 writes its first snapshot only after many transactions
   private Map.@Nullable Entry<Long, MemoryTree> newestIntact(
       Path data, NavigableMap<Long, Path> snapshots, NavigableMap<Long, Path> logs) {
     UsageException firstDamage = null;
@@ -178,7 +179,8 @@ public final class ZooKeeperData {
     long epoch = logs.firstKey() >> Integer.SIZE;
     if (epoch > 1) {
       if (firstDamage != null) {
-        throw firstDamage; // it may have the writes of earlier epochs
+        // The damaged snapshot may hold the writes of earlier epochs, which the logs lack.
+        throw firstDamage;
       }
       losses.add(
           "%s has no snapshot, and the logs begin in epoch %s. Any earlier writes are missing"
@@ -241,7 +243,7 @@ public final class ZooKeeperData {
     return new UsageException("cannot read %s: %s".formatted(path, FileDisk.reason(why)));
   }
 
-  /// Sentences for the operator.
+  /// Returns the warnings about the imported data, as sentences for the operator.
   public List<String> warnings() {
     return List.copyOf(warnings);
   }
@@ -268,8 +270,8 @@ public final class ZooKeeperData {
     return tree.newestZxid();
   }
 
-  /// The revisions of the group. They begin above the last zxid, so that new zxids are higher than
-  /// all in a `Stat`.
+  /// Returns the revisions of the imported group. They begin above the last zxid, so that new zxids
+  /// are higher than any zxid in a `Stat`.
   public SnapshotFormat.Head head() {
     return new SnapshotFormat.Head(0, revisionBefore() + 1 + tree.size(), -1);
   }
@@ -278,7 +280,7 @@ public final class ZooKeeperData {
     return Math.max(1, lastZxid());
   }
 
-  /// Passes the keys of the tree on.
+  /// Passes the keys of the imported tree to a sink.
   public void readInto(StoreImport.Sink sink) {
     tree.writeTo(sink, revisionBefore(), progress);
   }

@@ -34,7 +34,7 @@ public final class ZooKeeperExport {
   /// Describes the complete file.
   ///
   /// @param zxid the zxid with which ZooKeeper starts
-  /// @param sha256 of the whole file
+  /// @param sha256 the SHA-256 of the whole file
   /// @param ephemerals the number of znodes that are left out
   /// @param withTtl the paths of the znodes that have a TTL
   /// @param warnings sentences for the operator
@@ -45,7 +45,8 @@ public final class ZooKeeperExport {
       long ephemerals,
       List<String> withTtl,
       List<String> warnings) {
-    /// The place of the file. ZooKeeper takes the zxid from its name.
+    /// Returns the path that the exported file must have in a ZooKeeper's data directory. ZooKeeper
+    /// takes the zxid from the file's name.
     public Path fileIn(Path dataDirectory) {
       return dataDirectory
           .resolve(ZooKeeperData.SUBDIRECTORY)
