@@ -13,7 +13,7 @@ record Acquirer(Calls calls, String name, Acquirable target, long leaseSeconds) 
     if (leaseSeconds < 1) {
       throw new IllegalArgumentException("the lease of a lock lasts at least a second");
     }
-    ByteSequence.of(name); // refuses a name that UTF-8 cannot encode
+    ByteSequence.of(name); // called only to refuse a name that UTF-8 cannot encode
   }
 
   boolean isShared() {
@@ -36,11 +36,12 @@ record Acquirer(Calls calls, String name, Acquirable target, long leaseSeconds) 
     return start(ProcessName.THIS, listener, limit).awaitUninterruptibly();
   }
 
-  /// If an interrupt comes too late to end the wait, the lock is returned and the interrupt stays
+  /// Waits for the lock, and returns nothing if the time limit passes first. If an interrupt comes
+  /// too late to end the wait, the method returns the lock, and the thread's interrupt flag stays
   /// set.
   ///
-  /// @param value for others to read
-  /// @param limit in nanoseconds
+  /// @param value the value that is stored with the lock, for other clients to read
+  /// @param limit the longest wait, in nanoseconds
   Optional<HeldLock> acquire(String value, LockListener listener, long limit)
       throws InterruptedException {
     requireNoInterrupt();

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// The calls of a [QuorateClient] without blocking. It shares the connections and settings of that
-/// client.
+/// The calls of a [QuorateClient] in non-blocking form. This object shares the connections and
+/// settings of that client.
 ///
 /// A failed future holds the [QuorateException] that the blocking call would throw. Functions that
 /// depend on a future run on threads of the client, and may block.
@@ -19,7 +19,7 @@ public final class AsyncClient {
     this.calls = calls;
   }
 
-  /// Runs any blocking call on a thread of its own, such as `leases().grant(30, 0)`.
+  /// Runs any blocking call, such as `leases().grant(30, 0)`, on a thread of its own.
   public <T> CompletableFuture<T> call(Function<QuorateClient, T> blocking) {
     return CompletableFuture.supplyAsync(() -> blocking.apply(client), calls.shell().threads());
   }

@@ -55,8 +55,8 @@ public final class Auth {
     return new AuthStatus(response.getEnabled(), response.getAuthRevision());
   }
 
-  /// Ends the client's token on all nodes, and the watches that use it. A client with a password
-  /// logs in again at its next call.
+  /// Invalidates the client's token on all nodes, and ends the watches that use the token. A client
+  /// with a password logs in again at its next call.
   public void logOut() {
     calls.write(UsersGrpc.getLogOutMethod(), LogOutRequest.getDefaultInstance());
   }
@@ -76,14 +76,14 @@ public final class Auth {
     calls.write(AuthGrpc.getUserAddMethod(), request);
   }
 
-  /// Deletes a user, and ends the user's tokens.
+  /// Deletes a user, and invalidates the user's tokens.
   public void deleteUser(String name) {
     var request = AuthUserDeleteRequest.newBuilder().setName(name).build();
     calls.write(AuthGrpc.getUserDeleteMethod(), request);
   }
 
-  /// Sets a new password, and ends the user's tokens. It fails for a user who was added without a
-  /// password.
+  /// Sets a new password, and invalidates the user's tokens. The call fails for a user who was
+  /// added without a password.
   public void changePassword(String user, String password) {
     var request =
         AuthUserChangePasswordRequest.newBuilder().setName(user).setPassword(password).build();
@@ -155,7 +155,8 @@ public final class Auth {
         .toList();
   }
 
-  /// Gives a role a permission in the client's group. It replaces one for the same range.
+  /// Gives a role a permission in the client's group. It replaces any earlier permission for the
+  /// same range.
   public void grantPermission(String role, Permission.Access access, KeyRange range) {
     var request = AuthRoleGrantPermissionRequest.newBuilder().setName(role);
     request

@@ -7,6 +7,6 @@ public interface BackupSink {
   /// Returns the receiver of a group's snapshot.
   SnapshotSink begin(String group) throws IOException;
 
-  /// The snapshot of the group is complete, and its checksum is verified.
+  /// Called when the snapshot of a group is complete and its checksum has been verified.
   void end(String group, Snapshot snapshot) throws IOException;
 }

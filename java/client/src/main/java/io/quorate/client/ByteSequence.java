@@ -20,7 +20,7 @@ public final class ByteSequence {
     this.bytes = bytes;
   }
 
-  /// Copies the bytes.
+  /// Returns a sequence that holds a copy of the given bytes.
   public static ByteSequence of(byte[] bytes) {
     return new ByteSequence(bytes.clone());
   }
@@ -49,8 +49,9 @@ public final class ByteSequence {
     return bytes.clone();
   }
 
-  /// The end of the range of keys that have this prefix: the smallest sequence after all of them.
-  /// If there is none, a single zero byte, which etcd reads as "no end".
+  /// Returns the end of the range of keys that have this prefix, which is the smallest sequence
+  /// after all of those keys. If there is no such sequence, returns a single zero byte, which etcd
+  /// reads as "no end".
   public ByteSequence prefixEnd() {
     for (int i = bytes.length - 1; i >= 0; i--) {
       if (bytes[i] != (byte) 0xff) {

@@ -50,7 +50,7 @@ public final class CacheBuilder<V> {
   }
 
   /// Sets the time after which an entry expires; ten minutes by default. Entries share leases, so
-  /// one may stay longer by a tenth of this time, or by a second if that is more.
+  /// an entry may stay longer by a tenth of this time, or by a second if that is more.
   ///
   /// @param time whole seconds, from a second to ten years
   public CacheBuilder<V> timeToLive(Duration time) {
@@ -62,8 +62,9 @@ public final class CacheBuilder<V> {
     return this;
   }
 
-  /// Limits the local copies; 16 MiB by default. A copy counts as its key, its encoded value and
-  /// 256 bytes. The decoded value needs memory in addition.
+  /// Limits the total size of the entries that the cache keeps in this program's memory; 16 MiB by
+  /// default. Each local copy counts as its key, its encoded value and 256 bytes. The decoded value
+  /// needs memory in addition.
   public CacheBuilder<V> maxLocalBytes(long bytes) {
     if (bytes < 0) {
       throw new IllegalArgumentException("the size of local copies must not be negative: " + bytes);
@@ -105,8 +106,8 @@ public final class CacheBuilder<V> {
     return time;
   }
 
-  /// Makes a lookup throw if the cache cannot keep its level. By default it is a miss, so an outage
-  /// sends all lookups to the source.
+  /// Makes a lookup throw if the cache cannot guarantee its consistency level. By default such a
+  /// lookup is a miss, so an outage sends all lookups to the source of the data.
   public CacheBuilder<V> failingWhenUnavailable() {
     failsWhenUnavailable = true;
     return this;

@@ -12,21 +12,22 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps keys out of a [SharedCache] while their source changes. Evict them before the commit, and
-/// close this object after it. No program then gets an old value after the commit, even if this one
-/// dies or is cut off. The keys of a dead program stay out until an operator ends its change, or
-/// another program does so after its [CacheBuilder#changeTimeout].
+/// Keeps keys out of a [SharedCache] while the source of their values changes. Evict the keys
+/// before the commit at the source, and close this object after the commit. No program then gets an
+/// old value after the commit, even if this program dies or is cut off. The keys of a dead program
+/// stay uncached until an operator ends its change, or another program does so after its
+/// [CacheBuilder#changeTimeout].
 ///
-/// It is not thread-safe.
+/// This class is not thread-safe.
 public final class CacheChange implements AutoCloseable {
   private final SharedCache<?> cache;
   private final CacheProtocol<?> protocol;
 
-  /// The hold on each evicted key. The key null stands for all keys. The hold is empty if the
-  /// eviction has failed.
+  /// For each evicted key, the hold that keeps the key out of the cache. A null key stands for all
+  /// keys. The hold is empty if the eviction has failed.
   private final Map<@Nullable String, Optional<ChangeHold>> holds = new LinkedHashMap<>();
 
-  /// The miss that [#expectPut] has recorded for each key. The key null stands for all keys.
+  /// The cache miss that [#expectPut] has recorded for each key. A null key stands for all keys.
   private final Map<@Nullable String, Reading<?>> misses = new HashMap<>();
 
   CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol) {
@@ -34,7 +35,8 @@ public final class CacheChange implements AutoCloseable {
     this.protocol = protocol;
   }
 
-  /// Removes the value of a key. No program stores another one until [#close].
+  /// Removes the cached value of a key. No program can store a new value for the key until [#close]
+  /// is called.
   ///
   /// @throws QuorateException if other programs may still get or store the old value
   public void evict(String key) {
@@ -46,9 +48,9 @@ public final class CacheChange implements AutoCloseable {
     begin(null);
   }
 
-  /// Evicts a key, and prepares [SharedCache#put(String, Object, CacheChange)].
+  /// Evicts a key, and prepares a later call of [SharedCache#put(String, Object, CacheChange)].
   ///
-  /// @param key null for all keys, if it is not known yet
+  /// @param key the key; null for all keys, if the key is not known yet
   public void expectPut(@Nullable String key) {
     begin(key);
     var hold = Objects.requireNonNull(holds.get(key)).orElse(null);
@@ -57,14 +59,16 @@ public final class CacheChange implements AutoCloseable {
     }
   }
 
-  /// Null if no put of the key was expected.
+  /// Returns the cache miss that [#expectPut] has recorded for a key, or null if no put of the key
+  /// was expected.
   @Nullable Reading<?> missFor(String key) {
     return misses.getOrDefault(key, misses.get(null));
   }
 
   private void begin(@Nullable String key) {
     if (holds.computeIfAbsent(key, each -> Optional.empty()).isEmpty()) {
-      // The first use of the name can take seconds, so it must not happen on the loop.
+      // The first use of the process name looks up the host name, which can take seconds, so it
+      // must not happen on the client's event loop.
       var owner = ProcessName.THIS;
       holds.put(key, Optional.of(cache.evict(key, task -> protocol.beginChange(task, key, owner))));
     }
@@ -75,9 +79,10 @@ public final class CacheChange implements AutoCloseable {
     return holds.containsKey(key) || holds.containsKey(null);
   }
 
-  /// Lets all programs store the keys again.
+  /// Ends the change, so that all programs can cache the evicted keys again.
   ///
-  /// @throws QuorateException if the cluster does not confirm it. The cache then retries it
+  /// @throws QuorateException if the cluster does not confirm the end of the change. The cache then
+  ///   keeps trying to end it
   @Override
   public void close() {
     var ends = new ArrayList<Shell.Job<Done>>();

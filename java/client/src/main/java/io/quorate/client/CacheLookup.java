@@ -12,7 +12,9 @@ public final class CacheLookup<V> {
   private final @Nullable Reading<V> reading;
   private final @Nullable V value;
 
-  /// @param reading null if no node has answered
+  /// Creates the result of one cache lookup.
+  ///
+  /// @param reading what the lookup has read; null if no node has answered
   CacheLookup(SharedCache<V> cache, String key, @Nullable Reading<V> reading, @Nullable V value) {
     this.cache = cache;
     this.key = key;
@@ -30,7 +32,8 @@ public final class CacheLookup<V> {
   }
 
   /// Stores a value that was read from the source after this lookup. The value is dropped if the
-  /// key was evicted, replaced or cleared since, however long ago that was. Any thread may call it.
+  /// key was evicted, replaced or cleared since, however long ago that was. Any thread may call
+  /// this method.
   ///
   /// @return whether the value is known to be stored; also false if the cluster is unavailable
   public boolean store(V loaded) {

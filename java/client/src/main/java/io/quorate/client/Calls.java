@@ -7,7 +7,8 @@ import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
 import java.util.function.Function;
 
-/// Blocking calls with the settings of a view.
+/// Runs calls to the cluster for the client's public types, with the settings of a [View], such as
+/// the group and the timeout.
 record Calls(Shell shell, View view) {
 
   Calls with(View other) {

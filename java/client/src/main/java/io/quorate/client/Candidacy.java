@@ -5,7 +5,8 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.shell.CallbackThreads;
 import java.util.concurrent.CompletableFuture;
 
-/// Stands for election until it is closed. Closing it also ends a leadership.
+/// A client's candidacy in an [Election]. The client stands for election until this object is
+/// closed. Closing it also ends a leadership that the client holds.
 public final class Candidacy implements AutoCloseable {
   private static final long PAUSE_MILLIS = 500;
 
@@ -37,7 +38,7 @@ public final class Candidacy implements AutoCloseable {
     try {
       stand();
     } catch (InterruptedException e) {
-      // The candidacy has ended during a pause.
+      // The candidacy was ended during the pause between two attempts, so its thread simply ends.
     } finally {
       shell.remove(dependent);
       ended.complete(Done.DONE);
@@ -53,7 +54,8 @@ public final class Candidacy implements AutoCloseable {
         isFailing = false;
         term.lead(leadership);
       } catch (InterruptedException e) {
-        // The condition of the loop decides whether the candidacy continues.
+        // An interrupt needs no handling here, because the loop's condition decides whether the
+        // candidacy continues.
       } catch (QuorateException e) {
         if (stands()) {
           if (!isFailing) {
@@ -66,7 +68,8 @@ public final class Candidacy implements AutoCloseable {
     }
   }
 
-  /// One leadership.
+  /// One period of leadership, from the client's election until it loses or releases the
+  /// leadership.
   private final class Term implements LockListener {
     private boolean isOver;
 
@@ -89,7 +92,7 @@ public final class Candidacy implements AutoCloseable {
           awaitEnd();
         }
       } catch (InterruptedException e) {
-        // The leadership was lost, or the candidacy was closed.
+        // The interrupt means that the leadership was lost, or that the candidacy was closed.
       } catch (QuorateException e) {
         if (leadership.isHeld()) {
           throw e;
@@ -98,9 +101,11 @@ public final class Candidacy implements AutoCloseable {
         isLost = leadership.isLost();
         synchronized (Candidacy.this) {
           isOver = true;
-          Thread.interrupted(); // it was for this leadership
+          // clears any interrupt, which was meant for the leadership that ends here
+          Thread.interrupted();
         }
-        // The listener stops its other threads before a successor can begin.
+        // The listener is notified of the loss before the leadership is released, so that it can
+        // stop its other threads before a successor can begin.
         try (leadership) {
           if (isElected && isLost) {
             listener.onLost();
@@ -109,9 +114,9 @@ public final class Candidacy implements AutoCloseable {
       }
     }
 
-    /// Waits for the end of the leadership. The listener has returned, so its work runs on other
-    /// threads, which do not notice an interrupt. The leadership therefore lasts through the JVM's
-    /// shutdown.
+    /// Waits for the end of the leadership after [ElectionListener#onElected] has returned. The
+    /// leader's work then runs on other threads, which would not notice an interrupt. For that
+    /// reason, the leadership is kept throughout the JVM's shutdown.
     private void awaitEnd() {
       synchronized (Candidacy.this) {
         while (!isOver && !isClosed) {
@@ -126,8 +131,8 @@ public final class Candidacy implements AutoCloseable {
   }
 
   private final class ClientEvents implements Shell.Dependent {
-    /// Closing the client needs no action here: the loss of its lock interrupts a leader, and the
-    /// wait of a candidate fails.
+    /// Returns a future for the end of the candidacy. Nothing else is needed when the client
+    /// closes: a leader is interrupted by the loss of its lock, and the wait of a candidate fails.
     @Override
     public CompletableFuture<Done> onClose() {
       return ended;
@@ -148,7 +153,8 @@ public final class Candidacy implements AutoCloseable {
     }
   }
 
-  /// Waits until [ElectionListener#onElected] has returned and another client can be elected.
+  /// Ends the candidacy, and waits until [ElectionListener#onElected] has returned and another
+  /// client can be elected.
   @Override
   public void close() {
     synchronized (this) {

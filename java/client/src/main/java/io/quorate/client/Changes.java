@@ -17,22 +17,24 @@ public record Changes(List<Node> nodes, List<Group> groups, int groupCount) {
     groups = List.copyOf(groups);
   }
 
-  /// How far a node has joined or left.
+  /// How far a node has come in joining or leaving the cluster.
   public enum Stage {
-    /// It has its role in all groups.
+    /// The node is a full member, and has its role in all groups.
     MEMBER,
-    /// The member was added, and no node has joined as it yet.
+    /// The member was added, but no node has joined under its identity yet.
     ADDED,
-    /// It has joined, and still lacks replicas or votes.
+    /// The node has joined, but still lacks replicas or votes.
     CATCHING_UP,
-    /// It is being removed.
+    /// The node is being removed from the cluster.
     LEAVING
   }
 
-  /// The state of a node. The last three numbers are 0 unless it is up.
+  /// The state of a node. `currentGroups`, `receivedBytes` and `storedBytes` are 0 unless the node
+  /// is up.
   ///
-  /// @param member an unstarted replacement has the name of the member that it replaces
-  /// @param version its version of Quorate; empty until it has published it
+  /// @param member the node as a member. A replacement that has not started yet has the name of the
+  ///   member that it replaces
+  /// @param version its version of Quorate; empty until the node has published its version
   /// @param isUp whether it has answered the node that was asked
   /// @param votingGroups the number of groups in which it votes
   /// @param currentGroups the number of groups whose leader it follows
@@ -48,13 +50,13 @@ public record Changes(List<Node> nodes, List<Group> groups, int groupCount) {
       long receivedBytes,
       long storedBytes) {}
 
-  /// A group that has not reached its target.
+  /// A group that has not reached its planned members, protocol or options yet.
   ///
   /// @param era the number of its confirmed era
-  /// @param description the steps that remain, for people
+  /// @param description the steps that remain, as human-readable text
   public record Group(String name, long era, String description) {}
 
-  /// Empty if the node was removed, or is not known yet.
+  /// Returns the state of a node, or nothing if the node was removed or is not known yet.
   public Optional<Node> node(long nodeId) {
     return nodes.stream().filter(each -> each.member().nodeId() == nodeId).findFirst();
   }

@@ -71,15 +71,16 @@ public final class ClientBuilder {
     return this;
   }
 
-  /// Accepts any certificate of a node. Anybody on the network can then pose as a node, and read
-  /// the password.
+  /// Makes the client accept any certificate from a node. Anybody on the network can then pose as a
+  /// node, and read the password.
   public ClientBuilder insecureSkipTlsVerify() {
     skipsVerification = true;
     return this;
   }
 
-  /// The user as whom the client logs in. It logs in again when its token has ended; locks, leases
-  /// and watches continue. While authentication is off, it works without a login.
+  /// Sets the user as whom the client logs in. The client logs in again when its token is no longer
+  /// valid; locks, leases and watches continue. While authentication is off, the client works
+  /// without a login.
   public ClientBuilder user(String name, String secret) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("the name of the user is empty");
@@ -90,7 +91,7 @@ public final class ClientBuilder {
   }
 
   /// The token that the client sends in place of a login, such as one that another service has
-  /// signed. The client cannot renew it, so its calls fail when the token has ended.
+  /// signed. The client cannot renew it, so its calls fail when the token is no longer valid.
   public ClientBuilder token(String token) {
     if (!token.matches("[ -~]+")) {
       throw new IllegalArgumentException("a token consists of printable ASCII characters");
@@ -119,15 +120,17 @@ public final class ClientBuilder {
     return this;
   }
 
-  /// A prefix of all keys, which the program does not see. It also separates locks, elections and
-  /// other things that have names.
+  /// Sets a prefix that the client adds to all keys, and that the program does not see. The prefix
+  /// also applies to locks, elections and other named objects, so those of different namespaces are
+  /// separate.
   public ClientBuilder namespace(String prefix) {
     namespace = ByteSequence.of(prefix);
     return this;
   }
 
-  /// The group whose data the client uses; by default `default`. [QuorateClient#groups] creates
-  /// others. An etcd server has no groups, and ignores this.
+  /// Sets the group whose data the client uses; by default the group `default`.
+  /// [QuorateClient#groups] creates other groups. An etcd server has no groups, and ignores this
+  /// setting.
   public ClientBuilder group(String name) {
     group = name;
     return this;
@@ -173,13 +176,14 @@ public final class ClientBuilder {
   /// Gives each call a gRPC stream of its own.
   ///
   /// By default, frequent small puts and gets share one stream, which takes less CPU time. Behind a
-  /// proxy that reads HTTP/2, they never do, so this setting is not needed there.
+  /// proxy that reads HTTP/2, calls never share a stream, so this setting is not needed there.
   public ClientBuilder withoutSharedStream() {
     sharesStreams = false;
     return this;
   }
 
-  /// Calls the nodes of this process without gRPC. Embedded nodes set this for their clients.
+  /// Lets the client call nodes that run in this process directly, without gRPC. Embedded nodes set
+  /// this for their clients.
   ///
   /// @param finder returns the node at an endpoint, if it runs in this process. It must not block
   public ClientBuilder inProcess(Function<String, Optional<InProcessPort>> finder) {

@@ -17,7 +17,7 @@ public record ClusterLoad(
   /// The load from one group, user, address or key prefix.
   ///
   /// @param name the user, the address or the key prefix; empty for a group, and if it is unknown
-  /// @param calls including the refused ones
+  /// @param calls the number of calls, including the refused ones
   /// @param refusals the calls that a rate limit or an overload has turned away
   /// @param heldBytes the memory that the nodes hold for these clients; 0 for a prefix
   public record Row(

@@ -40,13 +40,17 @@ public record ClusterSummary(
   public record Node(
       long nodeId, long diskBytes, long freeBytes, Duration downFor, Optional<Duration> deadIn) {}
 
-  /// @param callsPerSecond at all nodes, in about the last ten seconds
+  /// The rate of calls to one busy group.
+  ///
+  /// @param callsPerSecond the rate at all nodes together, in about the last ten seconds
   public record Load(String group, int callsPerSecond) {}
 
+  /// A move of a group's replicas from some nodes to others.
+  ///
   /// @param from the names of the nodes that lose their vote
-  /// @param to the names of those that gain one
-  /// @param reason for programs, such as `drained`
-  /// @param cause the reason for people
+  /// @param to the names of the nodes that gain a vote
+  /// @param reason a machine-readable reason, such as `drained`
+  /// @param cause the reason as human-readable text
   public record Move(
       String group, Duration age, List<String> from, List<String> to, String reason, String cause) {
     public Move {
@@ -55,7 +59,7 @@ public record ClusterSummary(
     }
   }
 
-  /// Empty if the node was removed, or is not known yet.
+  /// Returns the state of a node, or nothing if the node was removed or is not known yet.
   public Optional<Node> node(long nodeId) {
     return nodes.stream().filter(each -> each.nodeId() == nodeId).findFirst();
   }

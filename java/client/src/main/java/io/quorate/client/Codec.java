@@ -15,18 +15,23 @@ import java.util.function.Function;
 /// Converts values to bytes and back. The bytes outlive the program, so later versions of a codec
 /// must read what earlier ones wrote. Several threads may call a codec at once.
 public interface Codec<T> {
-  /// Eight bytes, the most significant first.
+  /// Encodes a `Long` as eight bytes, the most significant first.
   Codec<Long> LONG = ofFields((out, value) -> out.writeLong(value), DataInputStream::readLong);
 
-  /// UTF-8. It refuses a text with half a surrogate pair, and bytes that are not UTF-8.
+  /// Encodes a string as UTF-8. This codec refuses a string with an unpaired surrogate, and bytes
+  /// that are not UTF-8.
   Codec<String> STRING = of(Codec::toUtf8, Codec::fromUtf8);
 
-  /// A copy of the bytes.
+  /// Passes byte arrays through unchanged, as copies.
   Codec<byte[]> BYTES = of(byte[]::clone, byte[]::clone);
 
+  /// Converts a value to bytes.
+  ///
   /// @throws RuntimeException if the value has no encoding
   byte[] encode(T value);
 
+  /// Converts bytes back to a value.
+  ///
   /// @throws RuntimeException if the bytes are not the encoding of a value
   T decode(byte[] bytes);
 
@@ -42,7 +47,8 @@ public interface Codec<T> {
     T read(DataInputStream in) throws IOException;
   }
 
-  /// Returns a codec of two functions, such as the functions of a JSON library.
+  /// Returns a codec made of an encoding and a decoding function, such as the functions of a JSON
+  /// library.
   static <T> Codec<T> of(Function<T, byte[]> encoder, Function<byte[], T> decoder) {
     return new Codec<>() {
       @Override

@@ -9,7 +9,7 @@ public sealed interface Comparison {
 
   Relation relation();
 
-  /// Holds if the key does not exist.
+  /// Returns a condition that holds if the key does not exist.
   static Comparison absent(ByteSequence key) {
     return new OfNumber(key, Field.VERSION, Relation.EQUAL, 0);
   }
@@ -18,7 +18,7 @@ public sealed interface Comparison {
     return absent(ByteSequence.of(key));
   }
 
-  /// Holds if the key was not written or deleted since it was read.
+  /// Returns a condition that holds if the key has not been written or deleted since it was read.
   static Comparison unchanged(KeyValue read) {
     return new OfNumber(read.key(), Field.MOD_REVISION, Relation.EQUAL, read.modRevision());
   }
@@ -39,7 +39,7 @@ public sealed interface Comparison {
     LEASE
   }
 
-  /// Compares the value, byte by byte.
+  /// A condition that compares the value of a key, byte by byte.
   record OfValue(ByteSequence key, Relation relation, ByteSequence value) implements Comparison {}
 
   /// Compares a number of the key's metadata.

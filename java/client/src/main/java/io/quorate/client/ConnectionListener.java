@@ -1,12 +1,13 @@
 package io.quorate.client;
 
-/// Learns whether the cluster serves a client. It receives the first state and each change. Calls
-/// are sequential, on threads of the client.
+/// Receives notifications of whether the cluster is serving a client: first the initial state, and
+/// then each change. Calls are sequential, on threads of the client.
 public interface ConnectionListener {
 
-  /// A node with a quorum answers.
+  /// Called when a node that has a quorum answers the client.
   void onConnected();
 
-  /// No node with a quorum answers. Locks are held until their [LockListener] hears otherwise.
+  /// Called when no node that has a quorum answers the client. A lock remains held until its
+  /// [LockListener] is notified of its loss.
   void onDisconnected(QuorateException failure);
 }

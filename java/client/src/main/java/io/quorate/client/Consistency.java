@@ -24,17 +24,20 @@ public final class Consistency {
     return level;
   }
 
-  /// The read sees every write that was completed before it began. This is the default.
+  /// Returns the level at which a read sees every write that was completed before the read began.
+  /// This is the default.
   public static Consistency linearizable() {
     return LINEARIZABLE;
   }
 
-  /// The read sees everything that this client has already seen: its writes, reads and events.
+  /// Returns the level at which a read sees everything that this client has already seen: its
+  /// writes, reads and events.
   public static Consistency sequential() {
     return SEQUENTIAL;
   }
 
-  /// The read sees every write that was completed at least this long before it began.
+  /// Returns the level at which a read sees every write that was completed at least `limit` before
+  /// the read began.
   ///
   /// @param limit in whole milliseconds; a fraction is dropped
   public static Consistency maxStaleness(Duration limit) {
@@ -44,13 +47,14 @@ public final class Consistency {
     return new Consistency(new ReadLevel("bounded", 0, TimeUnit.MILLISECONDS.convert(limit)));
   }
 
-  /// The read sees the state of the node that answers, however old it is.
+  /// Returns the level at which a read sees the state of the node that answers, however old that
+  /// state is.
   public static Consistency eventual() {
     return EVENTUAL;
   }
 
-  /// This level, and in addition the read sees a revision, such as the revision of another client's
-  /// write.
+  /// Returns this level with an added guarantee: a read sees at least the given revision, such as
+  /// the revision of another client's write.
   public Consistency atLeast(long revision) {
     if (revision < 0) {
       throw new IllegalArgumentException("the revision must not be negative: " + revision);

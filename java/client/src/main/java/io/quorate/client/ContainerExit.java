@@ -17,14 +17,15 @@ final class ContainerExit {
   /// such ids only to the first processes of a machine or a container.
   private static final int RESERVED_PIDS = 300;
 
-  /// The longest wait. The JVM does not show whether a thread is a shutdown hook, so the wait may
-  /// be for a thread that never ends.
+  /// The longest time to wait for the program's threads during the JVM's shutdown. A limit is
+  /// needed because the JVM does not show whether a thread is a shutdown hook, so the client may be
+  /// waiting for a thread that never ends.
   private static final long PATIENCE = TimeUnit.SECONDS.toNanos(5);
 
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// The classes of the JDK, the client and its libraries, which do no work of the program by
-  /// themselves.
+  /// Matches the classes of the JDK, the client and its libraries. By themselves, these classes do
+  /// none of the application's work.
   private static final Pattern RUNTIME =
       Pattern.compile("(java|jdk|sun|com\\.sun|io\\.quorate\\.client|io\\.grpc|.*\\.netty)\\..*");
 
@@ -43,11 +44,12 @@ final class ContainerExit {
         && hasLocks.getAsBoolean()) {
       var stacks = Thread.getAllStackTraces();
       if (stacks.keySet().stream().anyMatch(ContainerExit::servesVirtualThreads)) {
-        return false; // no list shows whether one of them is in a job
+        return false; // virtual threads are not listed, so one of them may still be working
       }
       boolean isQuiet =
           stacks.entrySet().stream().noneMatch(e -> mayWork(e.getKey(), e.getValue()));
-      // The first list may lack a thread that was started while the stacks were read.
+      // The threads must be idle in two consecutive samples, because the first sample may lack a
+      // thread that was started while the stacks were read.
       if (isQuiet && wasQuiet) {
         return true;
       }
@@ -62,8 +64,8 @@ final class ContainerExit {
         || thread.getClass().getSimpleName().equals("CarrierThread");
   }
 
-  /// Whether a frame shows an idle thread of a pool. Such a thread is no shutdown hook, even if it
-  /// is not a daemon.
+  /// Whether a stack frame shows an idle thread of a pool. Such a thread is no shutdown hook, even
+  /// if it is not a daemon.
   private static boolean awaitsTask(StackTraceElement frame) {
     return frame.getClassName().equals(ThreadPoolExecutor.class.getName())
         && frame.getMethodName().equals("getTask");
@@ -72,7 +74,8 @@ final class ContainerExit {
   private static boolean mayWork(Thread thread, StackTraceElement[] stack) {
     var classes = Arrays.stream(stack).map(StackTraceElement::getClassName).toList();
     if (classes.contains("java.lang.Shutdown")) {
-      return thread.getState() == Thread.State.RUNNABLE; // it is still starting the hooks
+      // the shutdown thread is still starting the hooks
+      return thread.getState() == Thread.State.RUNNABLE;
     } else if (Arrays.stream(stack).anyMatch(ContainerExit::awaitsTask)) {
       return false;
     } else if (!thread.isDaemon()) {

@@ -31,6 +31,8 @@ public final class DistributedCounter {
     return addAndGet(1);
   }
 
+  /// Adds to the counter atomically, and returns the new value.
+  ///
   /// @throws ArithmeticException if the sum exceeds the range of `long`
   public long addAndGet(long delta) {
     return updateAndGet(value -> Math.addExact(value, delta));

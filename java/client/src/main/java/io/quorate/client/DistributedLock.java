@@ -12,13 +12,13 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /// A lock that one client of the cluster holds at a time, or the read lock of a
-/// [DistributedReadWriteLock]. Waiting clients get it in their order.
+/// [DistributedReadWriteLock]. Waiting clients get it in the order of their arrival.
 ///
 /// As a [Lock], it belongs to a thread, which may lock it several times. [#acquire()] and
 /// [#tryAcquire] return a lock that does not belong to a thread.
 ///
 /// If the lease of a held lock expires, another client gets the lock. [HeldLock] describes how to
-/// protect data then.
+/// protect data in that case.
 public final class DistributedLock implements Lock {
   private final String name;
   private final Acquirer acquirer;
@@ -64,7 +64,8 @@ public final class DistributedLock implements Lock {
     return acquirer.acquire(ProcessName.THIS, listener, Loop.FOREVER).orElseThrow();
   }
 
-  /// Waits for the lock for a limited time; empty if others hold it for longer.
+  /// Waits for the lock for a limited time. Returns nothing if other clients hold the lock for
+  /// longer.
   public Optional<HeldLock> tryAcquire(Duration limit) throws InterruptedException {
     return acquirer.acquire(ProcessName.THIS, listener, Shell.nanos(limit));
   }
@@ -98,6 +99,8 @@ public final class DistributedLock implements Lock {
     return reenter(0) || take(turn::tryAcquire, () -> acquirer.acquireUninterruptibly(listener, 0));
   }
 
+  /// Waits for the lock for a limited time, and returns whether this thread got it.
+  ///
   /// @throws QuorateException.LockLost if this thread has locked it before and lost it since
   /// @throws IllegalStateException if this thread holds the other lock of the same
   ///   [DistributedReadWriteLock], because it would wait for itself
@@ -144,7 +147,8 @@ public final class DistributedLock implements Lock {
     T run() throws E;
   }
 
-  /// Waits for the other threads of this object, and then for other clients.
+  /// Takes the lock for the current thread. It first waits for the other threads that use this
+  /// object, and then for other clients.
   private <E extends Exception> boolean take(
       Wait<Boolean, E> forTurn, Wait<Optional<HeldLock>, E> forLock) throws E {
     if (!awaitTurn(forTurn)) {
@@ -178,6 +182,8 @@ public final class DistributedLock implements Lock {
     }
   }
 
+  /// Releases one hold of the current thread on the lock.
+  ///
   /// @throws QuorateException.LockLost if the lock was lost, so that another holder may have run at
   ///   the same time as this thread. The unlock still takes effect, and the thread can lock again
   @Override
@@ -205,7 +211,7 @@ public final class DistributedLock implements Lock {
 
   /// The lock that the current thread holds.
   ///
-  /// @throws IllegalMonitorStateException if it does not hold it
+  /// @throws IllegalMonitorStateException if the current thread does not hold the lock
   public HeldLock held() {
     return hold().lock;
   }
@@ -220,7 +226,7 @@ public final class DistributedLock implements Lock {
     return held().guarded();
   }
 
-  /// Not supported.
+  /// Always throws, because a distributed lock does not support conditions.
   @Override
   public Condition newCondition() {
     throw new UnsupportedOperationException("a distributed lock has no conditions");

@@ -18,7 +18,7 @@ public final class DistributedReadWriteLock implements ReadWriteLock {
     writeLock.pairWith(readLock);
   }
 
-  /// Its [DistributedLock#guarded] operations can only read.
+  /// Returns the read lock. Its [DistributedLock#guarded] operations can only read.
   @Override
   public DistributedLock readLock() {
     return readLock;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Limits how many clients of the cluster do something at the same time. Waiting clients get a
-/// permit in their order.
+/// permit in the order of their arrival.
 ///
 /// All clients must use the same number of permits. If it is lowered, permits that are held remain
 /// valid.
@@ -30,12 +30,12 @@ public final class DistributedSemaphore {
     return acquirer.name();
   }
 
-  /// Waits for a permit, which is returned by [HeldLock#close].
+  /// Waits for a permit. Calling [HeldLock#close] gives the permit back.
   public HeldLock acquire() throws InterruptedException {
     return acquirer.acquire(ProcessName.THIS, listener, Loop.FOREVER).orElseThrow();
   }
 
-  /// Waits for a permit for a limited time; empty if there is none.
+  /// Waits for a permit for a limited time. Returns nothing if no permit becomes free in that time.
   public Optional<HeldLock> tryAcquire(Duration limit) throws InterruptedException {
     return acquirer.acquire(ProcessName.THIS, listener, Shell.nanos(limit));
   }

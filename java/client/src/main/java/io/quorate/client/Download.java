@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The responses of a call that streams a snapshot.
 final class Download<A> implements AutoCloseable {
-  /// The node reads its whole state once, to learn the size, before it sends the first piece.
+  /// How long to wait for the first piece of a snapshot. The time is long because the node reads
+  /// its whole state once, to learn the size, before it sends that piece.
   private static final Duration FIRST_PIECE_TIMEOUT = Duration.ofMinutes(10);
 
   private record Opened<A>(Exchange<?, A> exchange, A first) {}
@@ -21,7 +22,7 @@ final class Download<A> implements AutoCloseable {
   private final Opened<A> opened;
   private boolean isAtStart = true;
 
-  /// Waits for the first response.
+  /// Starts the streaming call, and waits for its first response.
   <Q> Download(Calls calls, MethodDescriptor<Q, A> method, Q request) {
     this.calls = calls;
     this.opened =
@@ -51,7 +52,7 @@ final class Download<A> implements AutoCloseable {
         .orElse(null);
   }
 
-  /// Like [#next()], for the first piece of a further snapshot.
+  /// Like [#next()], but with the longer timeout that the first piece of a further snapshot needs.
   @Nullable A nextSnapshot() {
     return next(calls.with(calls.view().within(FIRST_PIECE_TIMEOUT.toNanos())));
   }

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-/// A node of the cluster that this one has replaced by `--force-new-cluster`.
+/// A node of the old cluster that the present cluster has replaced through `--force-new-cluster`.
 ///
 /// @param disk the id of its data directory, in hexadecimal
 /// @param isRetired whether [Membership#retire] has named it

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /// The owner, the limits, the replicas, the zones and the local reads of a group, for
-/// [Groups#create] and [Groups#configure]. What is not set stays as the group has it. The object is
-/// immutable.
+/// [Groups#create] and [Groups#configure]. A setting that is not given keeps the group's current
+/// value. The object is immutable.
 public final class GroupOptions {
-  /// Sets nothing.
+  /// The options that change no setting of a group.
   public static final GroupOptions NONE =
       new GroupOptions(GroupSettings.getDefaultInstance(), OptionalInt.empty());
 
@@ -43,7 +43,7 @@ public final class GroupOptions {
     return with(settings.toBuilder().setOwner(user));
   }
 
-  /// The size from which the group refuses puts.
+  /// Sets the group's quota, which is the size at which it begins to refuse puts.
   ///
   /// @param bytes negative for no quota; 0 for the quota of each node's flags
   public GroupOptions quota(long bytes) {
@@ -58,7 +58,7 @@ public final class GroupOptions {
     return with(settings.toBuilder().setMaxCalls(rate(perSecond)));
   }
 
-  /// Like [#maxCalls], for the bytes of requests that write.
+  /// Limits the bytes of write requests per second, in the same way as [#maxCalls] limits calls.
   public GroupOptions maxWriteBytes(long perSecond) {
     return with(settings.toBuilder().setMaxWriteBytes(rate(perSecond)));
   }
@@ -80,8 +80,8 @@ public final class GroupOptions {
     }
   }
 
-  /// The number of voters. The cluster chooses their nodes, and spreads them over the zones. A
-  /// smaller cluster has a voter on each node.
+  /// Sets the number of the group's voters. The cluster chooses their nodes, and spreads them over
+  /// the zones. If the cluster has fewer nodes than that, each node gets a voter.
   ///
   /// @param count at most 9; 0 for the voters of `default`
   public GroupOptions replicas(int count) {
@@ -92,16 +92,16 @@ public final class GroupOptions {
   }
 
   /// Keeps the voters in these zones, so that writes stay there. The group has three voters, unless
-  /// [#replicas] says otherwise. If the zones have too few nodes, the group waits for more, unless
-  /// one of the names is `*`.
+  /// [#replicas] says otherwise. If the zones have too few nodes, the group waits for more nodes,
+  /// unless one of the names is `*`.
   ///
   /// @param names none for all zones
   public GroupOptions zones(String... names) {
     return with(settings.toBuilder().setZones(listOf(names)));
   }
 
-  /// Gives the group a learner in each of these zones that has no voter. It serves weak reads and
-  /// local reads there. The group has three voters, unless [#replicas] says otherwise.
+  /// Gives the group a learner in each of these zones that has no voter. The learner serves weak
+  /// reads and local reads there. The group has three voters, unless [#replicas] says otherwise.
   ///
   /// @param names none for no learners
   public GroupOptions learnerZones(String... names) {
@@ -144,7 +144,7 @@ public final class GroupOptions {
     return with(settings.toBuilder().setRetentionRevisions(count));
   }
 
-  /// Compacts as the flags of each node say.
+  /// Makes the group compact its history according to the command-line flags of each node.
   public GroupOptions retainByFlags() {
     return with(settings.toBuilder().setRetentionMillis(-1));
   }

@@ -15,14 +15,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.Function;
 
-/// A restore of a group that has begun. `quorate group restore` uses it, and writes the parts of
-/// the snapshot. No other call reaches the group before [#finish].
+/// A restore of a group from a snapshot, while it is under way. `quorate group restore` uses this
+/// class to send the parts of the snapshot. No other call reaches the group before [#finish].
 ///
 /// Each call may go to another node, so a restore survives the loss of a node. The cluster cancels
 /// a restore that has received no part for 30 seconds.
 public final class GroupRestore {
-  /// The most parts in flight. At the usual size, that is 4 MiB, which fills a fast link between
-  /// continents.
+  /// The maximum number of snapshot parts in flight. At the usual size of a part, they add up to 4
+  /// MiB, which fills a fast link between continents.
   private static final int MAX_UNDER_WAY = 16;
 
   /// If a part takes longer than this, fewer parts are sent at a time, so that none times out on a
@@ -89,13 +89,15 @@ public final class GroupRestore {
     }
   }
 
-  /// Gives the group its name, its owner and its limits. The last part must have been sent.
+  /// Completes the restore, which gives the restored group its name, its owner and its limits. The
+  /// last part of the snapshot must have been sent.
   public void finish() {
     awaitAll();
     call(GroupsGrpc.getFinishRestoreMethod(), EndRestoreRequest.newBuilder().setId(id).build());
   }
 
-  /// Deletes the group, unless it has got its name.
+  /// Cancels the restore and deletes the partly restored group, unless [#finish] has already given
+  /// the group its name.
   public void cancel() {
     call(GroupsGrpc.getCancelRestoreMethod(), EndRestoreRequest.newBuilder().setId(id).build());
   }

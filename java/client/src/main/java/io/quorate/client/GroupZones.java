@@ -3,7 +3,7 @@ package io.quorate.client;
 import io.quorate.api.quorate.GroupSettings;
 import java.util.List;
 
-/// The zones that a group names.
+/// The zones that a group's settings name for its voters, its learners and its leader.
 ///
 /// @param zones as in [GroupOptions#zones]
 /// @param learnerZones as in [GroupOptions#learnerZones]

@@ -130,7 +130,8 @@ public final class Groups {
   ///
   /// @throws IllegalArgumentException if the options give local reads to the group `default`
   public void configure(String name, GroupOptions options) {
-    // The node would reject the delay too, but only after the other options have taken effect.
+    // An invalid delay for local reads is rejected here, because the node would reject it only
+    // after the other options have taken effect.
     if (name.equals(View.DEFAULT_GROUP) && options.localReadsMillis.orElse(0) > 0) {
       throw new IllegalArgumentException(
           "the group default cannot have local reads: create another group for these keys");
@@ -161,8 +162,8 @@ public final class Groups {
   /// Changes the protocol of a running group, and waits until the group uses it. Watches, leases,
   /// locks, sessions and open transactions continue.
   ///
-  /// The call waits 35 seconds longer than others. After [QuorateException.Unknown], a switch that
-  /// has begun continues, and the call can be repeated.
+  /// The call waits 35 seconds longer than other calls. After [QuorateException.Unknown], a switch
+  /// that has begun continues, and the call can be repeated.
   ///
   /// @param protocol `raft`, `paxos` or `zab`
   public SwitchResult switchProtocol(String name, String protocol) {
@@ -184,7 +185,7 @@ public final class Groups {
     return list(ListGroupsRequest.getDefaultInstance());
   }
 
-  /// Returns all groups that a node knows, also without a quorum. It may have missed recent
+  /// Returns all groups that a node knows, even without a quorum. The node may have missed recent
   /// changes. Choose the node with [QuorateClient#only].
   public List<GroupStatus> listSerializable() {
     return list(ListGroupsRequest.newBuilder().setSerializable(true).build());
@@ -196,8 +197,9 @@ public final class Groups {
     return usage(ListGroupsRequest.getDefaultInstance());
   }
 
-  /// Watches all nodes for a second, and returns who causes their load. Only `root` and owners may
-  /// call it, and an owner gets only the group that it owns.
+  /// Observes all nodes for a second, and returns which groups, users, addresses and key prefixes
+  /// cause their load. Only `root` and owners may call this method, and an owner gets only the
+  /// group that it owns.
   ///
   /// @param group empty for all groups
   public ClusterLoad top(String group) {
@@ -230,7 +232,8 @@ public final class Groups {
         .collect(Collectors.toUnmodifiableMap(each -> each.getName(), each -> each.getSizeInUse()));
   }
 
-  /// Returns the use of each group that has a quota. Needs no quorum.
+  /// Returns how much of its quota each group uses, for the groups that have a quota. The call
+  /// needs no quorum.
   public List<QuotaStatus> quotas() {
     return knownToNode().getGroupsList().stream()
         .filter(each -> each.getSettings().getQuotaBytes() > 0)

@@ -48,7 +48,8 @@ public final class Guarded implements KeyValues {
     return (DeleteResult) run(delete);
   }
 
-  /// Runs a transaction. If its own conditions do not hold, it returns as usual.
+  /// Runs a transaction while the lock is held. If the transaction's own conditions do not hold,
+  /// the method returns normally, as an unguarded transaction does.
   @Override
   public TransactionResult transact(Transaction transaction) {
     return (TransactionResult) run(transaction);

@@ -7,8 +7,8 @@ import io.quorate.client.shell.ListenerQueue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// A lock, a permit or a leadership that this program holds, not bound to a thread. Closing it
-/// releases it.
+/// A lock, a permit or a leadership that this program holds. It is not bound to a thread, and
+/// closing this object releases it.
 ///
 /// A lock alone cannot protect data outside the store: a program that pauses for longer than the
 /// lease does not notice that another one has the lock. Use [#guarded()] for data in the store, and
@@ -28,7 +28,8 @@ public final class HeldLock implements AutoCloseable {
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private volatile boolean isReleased;
 
-  /// Runs on the loop.
+  /// Wraps a lock that was just acquired, and starts to listen for its loss. Runs on the client's
+  /// event loop.
   HeldLock(Acquirer origin, Hold hold, LockListener listener) {
     this.origin = origin;
     this.shell = origin.calls().shell();
@@ -70,8 +71,9 @@ public final class HeldLock implements AutoCloseable {
       return returned(exitCalls);
     }
 
-    /// A leadership counts as released at once. It lasts until its candidacy is closed, so a client
-    /// that is about to close would wait for its release in vain.
+    /// Returns a future that completes when the lock is released. For a leadership, the future is
+    /// complete at once: a leadership lasts until its candidacy is closed, so a client that is
+    /// about to close would wait in vain for its release.
     @Override
     public CompletableFuture<Done> released() {
       return origin.isElection() ? Shell.done() : ended;
@@ -122,7 +124,7 @@ public final class HeldLock implements AutoCloseable {
     release();
   }
 
-  /// Returns whether the lock was held until now.
+  /// Releases the lock, and returns whether it was still held up to that moment.
   boolean release() {
     isReleased = true;
     otherCalls.close();
@@ -130,7 +132,7 @@ public final class HeldLock implements AutoCloseable {
     try {
       return release.awaitUninterruptibly();
     } catch (QuorateException e) {
-      return false; // the client is closed
+      return false; // the release fails because the client is closed
     } finally {
       ended.complete(Done.DONE);
       shell.remove(events);

@@ -8,17 +8,20 @@ public interface InProcessPort {
   /// Whether the node takes new calls. A closed port stays closed.
   boolean isOpen();
 
-  /// @param method the full name, such as `etcdserverpb.KV/Put`
+  /// Starts a call to the node.
+  ///
+  /// @param method the full gRPC name of the method, such as `etcdserverpb.KV/Put`
   Call open(String method, Map<String, String> metadata, Listener listener);
 
   /// The client's side of a call.
   interface Call {
     void send(byte[] request);
 
-    /// No further request follows.
+    /// Tells the node that no further request follows.
     void halfClose();
 
-    /// The client has taken a response of this size, so a stream may send more.
+    /// Tells the node that the client has consumed a response of this size, so that a stream may
+    /// send more.
     void onTaken(int bytes);
 
     void cancel();
@@ -28,6 +31,8 @@ public interface InProcessPort {
   interface Listener {
     void onResponse(byte[] response);
 
+    /// Called when the node has ended the call.
+    ///
     /// @param code gRPC's status code
     void onClose(int code, String text, Map<String, String> trailers);
   }

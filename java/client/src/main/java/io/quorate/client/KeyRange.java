@@ -7,7 +7,7 @@ package io.quorate.client;
 public record KeyRange(ByteSequence key, ByteSequence end) {
   private static final ByteSequence ZERO = ByteSequence.of(new byte[1]);
 
-  /// In etcd's encoding, equal keys mean an empty range.
+  /// The empty range. In etcd's encoding, a range is empty if its start and its end are equal.
   private static final KeyRange NONE =
       new KeyRange(ByteSequence.of(new byte[2]), ByteSequence.of(new byte[2]));
 
@@ -23,7 +23,7 @@ public record KeyRange(ByteSequence key, ByteSequence end) {
         && (end.equals(ZERO) || ByteSequence.ORDER.compare(each, end) < 0);
   }
 
-  /// A single key.
+  /// Returns the range that holds only the given key.
   public static KeyRange single(ByteSequence key) {
     return new KeyRange(key, ByteSequence.EMPTY);
   }
@@ -41,7 +41,7 @@ public record KeyRange(ByteSequence key, ByteSequence end) {
     return prefix(ByteSequence.of(prefix));
   }
 
-  /// This key and all keys after it.
+  /// Returns the range of the given key and all keys after it.
   public static KeyRange from(ByteSequence first) {
     return new KeyRange(first.length() == 0 ? ZERO : first, ZERO);
   }
@@ -49,7 +49,7 @@ public record KeyRange(ByteSequence key, ByteSequence end) {
   /// All keys from `first` (inclusive) to `end` (exclusive).
   public static KeyRange between(ByteSequence first, ByteSequence end) {
     if (ByteSequence.ORDER.compare(end, ZERO) <= 0) {
-      return NONE; // as an encoded end, these would mean a single key, or all keys
+      return NONE; // etcd would read an empty end as a single key, and a zero byte as no end
     }
     return new KeyRange(first.length() == 0 ? ZERO : first, end);
   }

@@ -16,13 +16,14 @@ public final class LeaderObserver implements AutoCloseable {
   private final Consumer<Optional<Leader>> listener;
   private final Consumer<QuorateException> onFailure;
 
-  // Only the loop uses these.
+  // The fields below are used only on the client's event loop.
   private Optional<Leader> last = Optional.empty();
   private boolean hasReported;
   private boolean isFailing;
 
-  /// Reads the head of the election's queue again after each change of the queue, because any
-  /// change may bring a new leader. That is simpler than tracking all candidates.
+  /// Starts to observe an election. The observer reads the head of the election's queue again after
+  /// each change of the queue, because any change may bring a new leader. That is simpler than
+  /// tracking all candidates.
   LeaderObserver(
       Calls calls,
       LockQueue queue,

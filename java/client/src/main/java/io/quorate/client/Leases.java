@@ -12,8 +12,8 @@ import io.quorate.client.core.Renewals;
 import java.time.Duration;
 import java.util.List;
 
-/// Leases. The keys attached to a lease are deleted when it expires or is revoked. Calls fail like
-/// the calls of [QuorateClient].
+/// Grants, renews, revokes and inspects leases. The keys attached to a lease are deleted when it
+/// expires or is revoked. Calls fail like the calls of [QuorateClient].
 public final class Leases {
   private final Calls calls;
 
@@ -62,8 +62,8 @@ public final class Leases {
   public LeaseStatus status(long id, boolean keys) {
     var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
     var response = calls.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
-    // Tests the granted TTL, not the remaining one: until it is revoked, an expired lease still
-    // exists, with a negative remaining time.
+    // The granted TTL, not the remaining one, shows whether the lease exists. An expired lease
+    // still exists until it is revoked, with a negative remaining time.
     if (response.getGrantedTTL() == 0) {
       throw QuorateException.of(CallError.leaseGone(id));
     }

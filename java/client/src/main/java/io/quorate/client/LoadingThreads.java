@@ -5,15 +5,16 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Lets one thread of the program at a time load a key, so that the others need no place in the
-/// cluster's queue.
+/// Lets only one thread of the program at a time load the value of a cache key, so that its other
+/// threads need not join the cluster's queue for that load.
 final class LoadingThreads {
   private record Load(Thread thread, CountDownLatch end) {}
 
   private final ConcurrentMap<String, Load> loads = new ConcurrentHashMap<>();
 
-  /// Returns true if no thread loads the key. The caller must then call [#leave]. Otherwise it
-  /// waits for that thread, and returns false. An interrupt ends the wait, and stays set.
+  /// Returns true if no other thread is loading the key; the caller must then call [#leave]. If
+  /// another thread is loading the key, waits for that thread and returns false. An interrupt ends
+  /// the wait, and the interrupt flag stays set.
   boolean enterOrAwait(String key, long nanos) {
     var running = loads.putIfAbsent(key, new Load(Thread.currentThread(), new CountDownLatch(1)));
     if (running == null) {

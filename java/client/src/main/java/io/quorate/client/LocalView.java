@@ -21,7 +21,8 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class LocalView implements AutoCloseable {
   private static final Duration SHORTEST_MAX_AGE = Duration.ofMillis(100);
 
-  /// When the keys are loaded for the first time.
+  /// Whether the creation of a view waits for the first load of its keys, or leaves that load to
+  /// the background.
   enum FirstLoad {
     AWAITED,
     IN_BACKGROUND
@@ -109,7 +110,8 @@ public final class LocalView implements AutoCloseable {
     return loaded().copy().size();
   }
 
-  /// Throws before the first load, because an empty answer would claim that the keys do not exist.
+  /// Returns the follower that holds the view's keys. Throws if the keys have not been loaded yet,
+  /// because an empty answer would claim that they do not exist.
   private RangeFollower loaded() {
     if (!isLoaded()) {
       throw new QuorateException.Refused(
@@ -120,7 +122,7 @@ public final class LocalView implements AutoCloseable {
     return follower;
   }
 
-  /// The view has all changes up to this revision. It is 0 before the first load.
+  /// Returns the revision up to which the view has all changes, or 0 before the first load.
   public long revision() {
     return follower.copy().revision();
   }
@@ -132,8 +134,9 @@ public final class LocalView implements AutoCloseable {
     return revision() > 0;
   }
 
-  /// Whether the view certainly has all writes that were completed at least its maximum age ago.
-  /// The client's own clock decides, so this becomes false even if no node answers.
+  /// Whether the view certainly has every write that was completed at least the view's maximum age
+  /// ago. This is judged by the client's own clock, so the result turns false even when no node
+  /// answers.
   public boolean isCurrent() {
     return !isClosed && follower.isCurrent();
   }

@@ -22,6 +22,8 @@ public record LockStatus(
     int waiters,
     boolean isShared) {
 
+  /// Derives the status of each held lock from the keys in the locks' queues.
+  ///
   /// @param found the keys of all locks in the order of their creation
   static List<LockStatus> of(List<KeyValue> found) {
     var queues = new LinkedHashMap<String, List<KeyValue>>();
@@ -48,7 +50,8 @@ public record LockStatus(
     return locks;
   }
 
-  /// The first client holds the lock. If it reads, so do all readers before the first writer.
+  /// Returns how many clients at the head of a lock's queue hold the lock. The first client always
+  /// holds it. If that client is a reader, all readers before the first writer hold it too.
   private static int holders(List<KeyValue> queue) {
     int readers = 0;
     while (readers < queue.size() && LockQueue.isSharedKey(queue.get(readers).key().toString())) {

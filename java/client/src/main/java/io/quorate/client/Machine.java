@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param <C> the commands
 /// @param <A> their answers
 public interface Machine<C, A extends @Nullable Object> {
-  /// Changes the state. An exception stops the copy, so refuse a command by an ordinary answer.
+  /// Applies a command to the state. An exception stops this copy of the machine, so refuse a
+  /// command by returning an ordinary answer.
   ///
   /// @return the answer for the caller. It must not share anything mutable with the state
   A apply(C command, Context context);
@@ -27,8 +28,9 @@ public interface Machine<C, A extends @Nullable Object> {
   /// Reads what [#save] has written. It is called on a new object.
   void load(DataInputStream in) throws IOException;
 
-  /// Tells a new object the version that all copies agree on, before any other call. It is called
-  /// again when the version rises. Until then, new code must act and save as the old code does.
+  /// Tells a new machine object the version that all copies agree on, before any other call. The
+  /// method is called again when the version rises. Until the version has risen, new code must act
+  /// and save as the old code does.
   ///
   /// @see MachineType#version(int)
   default void onVersion(int version) {}

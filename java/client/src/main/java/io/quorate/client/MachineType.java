@@ -6,7 +6,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What a copy needs to run a [Machine]. It is immutable; keep it in a static field.
+/// Describes a type of [Machine]: its name, its factory, the codec of its commands and its version.
+/// The object is immutable; keep it in a static field.
 ///
 /// @param <M> the machine
 /// @param <C> its commands

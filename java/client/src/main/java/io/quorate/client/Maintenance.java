@@ -23,8 +23,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 
-/// Operators' tasks. Calls fail like the calls of [QuorateClient]. Hashes and snapshots are taken
-/// from the node that answers; choose it with [QuorateClient#only].
+/// The maintenance calls for operators, such as compaction, alarms and snapshots. Calls fail like
+/// the calls of [QuorateClient]. Hashes and snapshots are taken from the node that answers; choose
+/// it with [QuorateClient#only].
 public final class Maintenance {
   private static final long MEASURING_NANOS = Duration.ofHours(1).toNanos();
 
@@ -78,7 +79,8 @@ public final class Maintenance {
 
   /// Returns the members of the cluster, as one node knows them. [Membership] changes them.
   public List<Member> members() {
-    var request = MemberListRequest.getDefaultInstance(); // also answered without a quorum
+    // a node answers this request even without a quorum
+    var request = MemberListRequest.getDefaultInstance();
     return Member.of(calls.read(ClusterGrpc.getMemberListMethod(), request).getMembersList());
   }
 
@@ -167,8 +169,9 @@ public final class Maintenance {
     }
   }
 
-  /// Calls `quorate.v1.Backups/ReadLog`, which needs `root`. `quorate backup run` uses it, and
-  /// encodes the messages.
+  /// Reads log entries for the continuous backup by calling `quorate.v1.Backups/ReadLog`, which
+  /// needs `root`. `quorate backup run` uses this method, and encodes and decodes the messages
+  /// itself.
   ///
   /// @param endpoint a position in [QuorateClient#currentAddresses], which wraps around; empty for
   ///   any node

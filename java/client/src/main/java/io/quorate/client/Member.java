@@ -5,7 +5,7 @@ import java.util.List;
 /// A member of the cluster.
 ///
 /// @param name empty until the node has started for the first time
-/// @param clientUrls addresses for clients; empty until then
+/// @param clientUrls addresses for clients; also empty until the first start
 /// @param isLearner whether it has no vote
 public record Member(
     long nodeId, String name, List<String> peerUrls, List<String> clientUrls, boolean isLearner) {

@@ -66,8 +66,8 @@ public final class Membership {
   /// Removes a member, and waits until no group needs it any more. Its node then stops for good.
   /// Refused with `NOT_FOUND` if there is no such member.
   ///
-  /// The call waits 35 seconds longer than others. After [QuorateException.Unknown], a removal that
-  /// has begun continues, and the call can be repeated.
+  /// The call waits 35 seconds longer than other calls. After [QuorateException.Unknown], a removal
+  /// that has begun continues, and the call can be repeated.
   public void remove(long nodeId) {
     var request = MemberRemoveRequest.newBuilder().setID(nodeId).build();
     calls.run(task ->
@@ -126,10 +126,10 @@ public final class Membership {
     return calls.write(MembersGrpc.getDrainMethod(), request).getId();
   }
 
-  /// Stops nodes of the cluster that this one has replaced by `--force-new-cluster`, as soon as
-  /// they connect to the forced node. Only that node knows them, so choose it with
-  /// [QuorateClient#only]. Other nodes refuse the call with `FAILED_PRECONDITION`. It can be
-  /// repeated.
+  /// Stops the nodes of an old cluster that the present cluster has replaced through
+  /// `--force-new-cluster`, as soon as they connect to the node that was started with that flag.
+  /// Only that node knows them, so choose it with [QuorateClient#only]. Other nodes refuse the call
+  /// with `FAILED_PRECONDITION`. The call can be repeated.
   ///
   /// @param members their names, or their ids in hexadecimal; none to only list them
   /// @return all nodes of the old cluster, except for the forced one
@@ -152,8 +152,9 @@ public final class Membership {
     return Placement.of(calls.read(MembersGrpc.getChangesMethod(), request));
   }
 
-  /// Returns the round trips between the zones, and what a write to a group takes from each. It
-  /// needs no quorum. Empty while all nodes are within 2 ms of each other.
+  /// Returns the round-trip times between the zones, and how long a write to the given group takes
+  /// from each zone. The call needs no quorum. The list is empty while all nodes are within 2 ms of
+  /// each other.
   public List<ZoneDistance> distances(String group) {
     var request = ChangesRequest.newBuilder().setGroup(group).build();
     var rows = calls.read(MembersGrpc.getChangesMethod(), request).getZoneDistancesList();
@@ -168,8 +169,8 @@ public final class Membership {
         calls.read(GroupsGrpc.getOverviewMethod(), OverviewRequest.getDefaultInstance()));
   }
 
-  /// Returns the groups that need a move which cannot begin. The description of each gives the
-  /// reason. It needs no quorum.
+  /// Returns the groups whose replicas need to move, but cannot begin to. The description of each
+  /// group gives the reason. The call needs no quorum.
   public List<Changes.Group> waitingGroups() {
     var request = ChangesRequest.getDefaultInstance();
     return calls.read(MembersGrpc.getChangesMethod(), request).getWaitingList().stream()

@@ -3,7 +3,7 @@ package io.quorate.client;
 import java.time.Duration;
 import java.util.List;
 
-/// A group that follows an etcd, as the node that answers knows it.
+/// A group that follows a running etcd during a migration, as the node that answers knows it.
 ///
 /// @param phase `copying`, `following`, `paused` or `stopping`
 /// @param endpoints the URLs at which `quorate move` calls etcd

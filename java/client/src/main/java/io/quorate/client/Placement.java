@@ -6,7 +6,7 @@ import io.quorate.api.quorate.NodeState;
 import java.util.List;
 import java.util.Optional;
 
-/// On which nodes the groups are, as one node knows it.
+/// Which nodes hold the replicas of each group, as one node knows it.
 ///
 /// @param changes the members and the changes under way at the same moment
 /// @param nodes all nodes
@@ -49,12 +49,14 @@ public record Placement(Changes changes, List<Node> nodes, List<Group> groups) {
     }
   }
 
-  /// Empty if the node was removed, or is not known yet.
+  /// Returns what placement knows about a node, or nothing if the node was removed or is not known
+  /// yet.
   public Optional<Node> node(long nodeId) {
     return nodes.stream().filter(each -> each.nodeId() == nodeId).findFirst();
   }
 
-  /// Empty if there is no such group, or if the cluster uses neither placement nor zones.
+  /// Returns the nodes of a group. The result is empty if there is no such group, or if the cluster
+  /// uses neither placement nor zones.
   public Optional<Group> group(String name) {
     return groups.stream().filter(each -> each.name().equals(name)).findFirst();
   }
@@ -71,8 +73,9 @@ public record Placement(Changes changes, List<Node> nodes, List<Group> groups) {
         response.getPlacementsList().stream().map(Placement::groupOf).toList());
   }
 
-  /// Without placement, each node has all groups. The response reports 0 planned groups until the
-  /// cluster's first change, so the number of all groups is used instead.
+  /// Converts the state of a node from a response. Without placement, each node has all groups, but
+  /// the response reports 0 planned groups until the cluster's first change. The number of all
+  /// groups is therefore used instead.
   private static Node nodeOf(NodeState state, ChangesResponse all) {
     int planned = all.getPlacementsCount() == 0 ? all.getGroupCount() : state.getPlannedGroups();
     return new Node(state.getId(), state.getZone(), state.getIsDrained(), planned);

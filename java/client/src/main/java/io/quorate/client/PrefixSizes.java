@@ -4,12 +4,13 @@ import io.quorate.api.quorate.PrefixSize;
 import io.quorate.api.quorate.PrefixesResponse;
 import java.util.List;
 
-/// What fills a group, as one replica has measured it. Each list begins with the largest prefix,
-/// and has prefixes of any depth, so one entry may contain another.
+/// The key prefixes that take the most space in a group, as one replica has measured it. Each list
+/// begins with the largest prefix, and has prefixes of any depth, so one entry may contain another.
 ///
 /// @param total all keys with the prefix that was asked for
-/// @param byBytes by the sum of live data and history
-/// @param byKeys has only prefixes with several keys
+/// @param byBytes the prefixes, ordered by the sum of live data and history
+/// @param byKeys the prefixes, ordered by their number of keys. Only prefixes with several keys are
+///   listed
 /// @param isTree whether the prefixes are paths, and the keys are znodes
 /// @param sizeInUse the size of the whole group, to which its quota applies
 /// @param sizeOnDisk the size of the whole replica's files

@@ -6,7 +6,8 @@ import java.net.UnknownHostException;
 /// The host and process of this program. The `quorate` command shows them for its locks and its
 /// copies of machines.
 final class ProcessName {
-  /// Looked up once, because finding the name of the host can take seconds.
+  /// The host name and the process id of this program. They are looked up only once, because
+  /// finding the name of the host can take seconds.
   static final String THIS = find();
 
   private ProcessName() {}

@@ -3,8 +3,8 @@ package io.quorate.client;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import java.time.Duration;
 
-/// The protocol and options for [Groups#switchProtocol]. An option that is not set stays as the
-/// group has it. The object is immutable.
+/// The protocol and options for [Groups#switchProtocol]. An option that is not set keeps the
+/// group's current value. The object is immutable.
 public final class ProtocolSwitch {
   private static final Duration MAX_DELAY = Duration.ofMillis(500);
 
@@ -14,26 +14,28 @@ public final class ProtocolSwitch {
     this.request = request.build();
   }
 
+  /// Returns a switch to the given protocol, with no options set.
+  ///
   /// @param protocol `raft`, `paxos` or `zab`. Name the group's present protocol to change only
   ///   options
   public static ProtocolSwitch to(String protocol) {
     return new ProtocolSwitch(SwitchGroupRequest.newBuilder().setProtocol(protocol));
   }
 
-  /// The votes that elect a leader; 0 for a majority. Both quorum sizes hold only while the group
-  /// has its present number of voters.
+  /// Sets the number of votes that elect a leader; 0 for a majority. This size and that of the
+  /// deciding quorum apply only while the group has its present number of voters.
   public ProtocolSwitch electingQuorum(int votes) {
     return new ProtocolSwitch(
         request.toBuilder().setElectingQuorum(checked("the electing quorum", votes)));
   }
 
-  /// The nodes that decide a write; 0 for a majority.
+  /// Sets the number of nodes that must acknowledge a write to decide it; 0 for a majority.
   public ProtocolSwitch decidingQuorum(int nodes) {
     return new ProtocolSwitch(
         request.toBuilder().setDecidingQuorum(checked("the deciding quorum", nodes)));
   }
 
-  /// The time during which a Raft leader reads without asking the others; zero for no leases.
+  /// The time during which a Raft leader reads without asking the other nodes; zero for no leases.
   ///
   /// @param lease in whole milliseconds
   public ProtocolSwitch leaderLease(Duration lease) {
@@ -47,13 +49,13 @@ public final class ProtocolSwitch {
         request.toBuilder().setClockDriftPpm(checked("the clock drift", ppm)));
   }
 
-  /// For a linearizable read, a node asks the nearest quorum instead of a leader that is far or
-  /// silent. Only Multi-Paxos has this option.
+  /// Sets whether a node asks the nearest quorum for a linearizable read, instead of a leader that
+  /// is far away or silent. Only Multi-Paxos has this option.
   public ProtocolSwitch leaderlessReads(boolean isOn) {
     return new ProtocolSwitch(request.toBuilder().setLeaderlessReads(isOn));
   }
 
-  /// See [GroupOptions#localReads].
+  /// Sets the delay for local reads, as described at [GroupOptions#localReads].
   public ProtocolSwitch localReads(Duration delay) {
     return new ProtocolSwitch(request.toBuilder().setLocalReadsMillis(delayMillis(delay)));
   }

@@ -22,9 +22,9 @@ public record Query(
   /// The part of the matching keys to return.
   public enum Part {
     ALL,
-    /// Everything but the values.
+    /// Returns the keys and their metadata, but not the values.
     KEYS,
-    /// Only the number of keys.
+    /// Returns only the number of matching keys.
     COUNT
   }
 

@@ -29,7 +29,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
 
   private final Calls calls;
 
-  /// Whether [#close] does nothing.
+  /// Whether this client is borrowed, which means that [#close] does nothing.
   private final boolean isBorrowed;
 
   QuorateClient(Calls calls, boolean isBorrowed) {
@@ -186,7 +186,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   }
 
   /// Loads all keys with a prefix into memory, and follows their changes until the result is
-  /// closed. It counts as current while it is at most four seconds behind.
+  /// closed. The view counts as current while it is at most four seconds behind.
   ///
   /// @throws QuorateException if the keys cannot be loaded. Each page has the client's timeout
   public LocalView localView(String prefix) {
@@ -235,8 +235,9 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
             ConnectionMonitor.begin(task, state -> subscription.tell(() -> report.accept(state))));
   }
 
-  /// Returns a lock for this name. Each returned object competes with all others. If the program
-  /// ends without releasing the lock, the next one gets it after 30 seconds.
+  /// Returns a lock for this name. Each returned object competes with all other lock objects of the
+  /// same name. If the program ends without releasing the lock, the next waiting client gets it
+  /// after 30 seconds.
   public DistributedLock lock(String name) {
     return lock(name, LEASE, new LockListener() {});
   }
@@ -318,8 +319,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   }
 
   /// Runs a function that reads and writes keys, in one group or several, as if no other client
-  /// were active. It runs again if another client has changed what it had read, until this client's
-  /// timeout. It should be short and have no other effects.
+  /// were active. The function runs again if another client has changed what it had read, until
+  /// this client's timeout. The function should be short and have no other effects.
   ///
   /// An exception of the function ends the transaction without effect.
   public <T> T atomically(Function<SoftwareTransaction, T> function) {
@@ -427,7 +428,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   }
 
   /// Waits until the program has released its locks and permits, and then calls [#close()]. The
-  /// client works as usual meanwhile. It does not wait for leaders.
+  /// client works as usual meanwhile. The call does not wait for leaderships in elections to end.
   ///
   /// @param limit the longest wait
   public void closeAfterLocks(Duration limit) {
@@ -437,9 +438,9 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     }
   }
 
-  /// Tells the holders of locks that these are lost, and waits up to ten seconds for their
-  /// listeners. Then it releases the locks and closes the connections, also for the clients that
-  /// share them.
+  /// Closes the client. It first tells the holders of locks that their locks are lost, and waits up
+  /// to ten seconds for their listeners. Then it releases the locks and closes the connections,
+  /// also for the clients that share them.
   @Override
   public void close() {
     if (!isBorrowed) {

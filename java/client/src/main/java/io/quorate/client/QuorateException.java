@@ -40,7 +40,7 @@ public abstract class QuorateException extends RuntimeException {
     return reason;
   }
 
-  /// Nothing happened: the request was refused, or never arrived.
+  /// A failed call that had no effect: the request was refused, or never arrived.
   public static final class Refused extends QuorateException {
     private static final long serialVersionUID = 1;
 
@@ -53,8 +53,8 @@ public abstract class QuorateException extends RuntimeException {
     }
   }
 
-  /// The write may or may not have taken effect. Read the key with the same client to find out,
-  /// because the client cancels the write before its next write or linearizable read.
+  /// A failed write that may or may not have taken effect. Read the key with the same client to
+  /// find out, because the client cancels the write before its next write or linearizable read.
   public static final class Unknown extends QuorateException {
     private static final long serialVersionUID = 1;
 
@@ -65,14 +65,14 @@ public abstract class QuorateException extends RuntimeException {
       this.tookEffect = tookEffect;
     }
 
-    /// Whether the write is known to have run, so that only its result is missing. Of a
-    /// transaction, either branch may have run.
+    /// Whether the write is known to have run, so that only its result is missing. If the write was
+    /// a transaction, either branch may have run.
     public boolean tookEffect() {
       return tookEffect;
     }
   }
 
-  /// The requested revision has been compacted.
+  /// Thrown when the requested revision has been compacted.
   public static final class Compacted extends QuorateException {
     private static final long serialVersionUID = 1;
 
@@ -93,7 +93,8 @@ public abstract class QuorateException extends RuntimeException {
     }
   }
 
-  /// A lock is no longer held. An operation that it guards was not run.
+  /// Thrown when a lock is no longer held. If the failed call was an operation that the lock
+  /// guards, that operation was not run.
   public static final class LockLost extends QuorateException {
     private static final long serialVersionUID = 1;
 

@@ -7,7 +7,8 @@ import io.quorate.client.core.recipes.RegisteredKey;
 /// it again if it is deleted. If the program is cut off for longer than the key's lease, the key is
 /// stored again as soon as a node answers.
 ///
-/// Closing it deletes the key. So does the beginning of the JVM's shutdown.
+/// Closing the registration deletes the key. The key is also deleted when the JVM begins to shut
+/// down.
 public final class Registration implements AutoCloseable {
   private final Calls calls;
   private final RegisteredKey key;
@@ -20,7 +21,7 @@ public final class Registration implements AutoCloseable {
         calls.run(task -> RegisteredKey.begin(task, name, claim, RegisteredKey.AtExit.DELETE));
   }
 
-  /// Deletes the key, unless another program has stored it since. If no node answers, that is
+  /// Deletes the key, unless another program has stored it since. If no node answers, the delete is
   /// repeated in the background until the lease ends.
   @Override
   public void close() {

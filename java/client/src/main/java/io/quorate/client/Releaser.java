@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// A process that revokes the leases of a program after that program has ended. It reads its
 /// [Settings] and each [Lease] from a pipe, which only the end of the program closes.
 ///
-/// Neither the program nor a node can do this safely. The JVM runs its shutdown hooks in no order,
-/// so the program's hook cannot know that the others have finished. And a node cannot rely on a
-/// closed connection, because a connection also closes when a proxy stops.
+/// Neither the program nor a node can revoke the leases safely. The JVM runs its shutdown hooks in
+/// no fixed order, so the program's hook cannot know that the other hooks have finished. And a node
+/// cannot rely on a closed connection, because a connection also closes when a proxy stops.
 final class Releaser {
   private static final View PATIENT = View.DEFAULT.retryingFor(5 * Loop.SECOND);
 
+  /// What the releaser process needs to connect to the cluster as the program did.
+  ///
   /// @param properties the program's system properties for the network, such as its trust store
   record Settings(
       List<String> addresses,
@@ -57,10 +59,13 @@ final class Releaser {
 
   private Releaser() {}
 
+  /// Reads leases from standard input until the program has ended, and then revokes them.
+  ///
   /// @param arguments temporary files, which this process deletes at its end
   public static void main(String[] arguments) throws IOException, ClassNotFoundException {
     List.of(arguments).forEach(name -> new File(name).deleteOnExit());
-    // A service manager such as systemd sends SIGTERM to the processes that a program leaves.
+    // A shutdown hook keeps this process alive until it has revoked the leases, because a service
+    // manager such as systemd sends SIGTERM to the processes that a program leaves behind.
     var finished = new CompletableFuture<Boolean>();
     Runtime.getRuntime().addShutdownHook(new Thread(finished::join));
     System.out.println("ready");

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Starts a [Releaser] as soon as an ending program still uses a lease, and sends it each such
-/// lease. If that fails, the leases are left to expire.
+/// Starts a [Releaser] process when a program that is shutting down still uses a lease, and sends
+/// each such lease to that process. If that fails, the leases are left to expire.
 final class ReleaserLink {
   /// The environment variables with JVM options. The releaser does not inherit them, because they
   /// may name agents, ports and a large heap.
@@ -36,25 +36,27 @@ final class ReleaserLink {
   private String user = "";
   private String password = "";
 
-  // Only the tasks in `steps` use these fields.
+  // The fields below are used only by the tasks of the queue `steps`.
   private @Nullable Process process;
   private @Nullable ObjectOutputStream pipe;
   private @Nullable File copy;
 
-  /// @param tls null if no endpoint can use TLS
+  /// Creates the link. The releaser process is not started until it is needed.
+  ///
+  /// @param tls the client's TLS settings; null if no endpoint can use TLS
   ReleaserLink(ClientCore core, @Nullable TlsSettings tls, Executor threads) {
     this.core = core;
     this.tls = tls == null ? new TlsSettings(null, null, null, false) : tls;
     this.steps = new ListenerQueue(threads);
   }
 
-  /// Runs on the loop.
+  /// Sets the credentials with which the releaser will log in. Runs on the client's event loop.
   void useCredentials(String name, String secret) {
     user = name;
     password = secret;
   }
 
-  /// Runs on the loop.
+  /// Sends a lease to the releaser, unless it was sent before. Runs on the client's event loop.
   void add(TrustedLease used) {
     var lease = new Releaser.Lease(used.group(), used.id());
     if (added.add(lease)) {
@@ -87,7 +89,7 @@ final class ReleaserLink {
       pipe.flush();
     } catch (IOException | RuntimeException e) {
       steps.close();
-      // The JDK's loggers are closed during a shutdown.
+      // The warning goes to standard error, because the JDK's loggers are closed during a shutdown.
       System.err.println("quorate: the locks of this program stay until their leases expire: " + e);
       stop();
     }
@@ -117,7 +119,8 @@ final class ReleaserLink {
     return process;
   }
 
-  /// The client's jar or folder. A jar inside another one, as in Spring Boot, is copied out.
+  /// Returns the jar or folder that holds the client's classes. A jar inside another jar, as in
+  /// Spring Boot, is first copied to a temporary file.
   private Path ownCode() throws IOException {
     var location = Releaser.class.getProtectionDomain().getCodeSource().getLocation().toString();
     var source = URI.create(location.replaceFirst("^jar:(.*)!/$", "$1"));
@@ -134,14 +137,14 @@ final class ReleaserLink {
     return jar;
   }
 
-  /// Waits for a limited time until the process knows the leases that were added.
+  /// Waits for a limited time until all added leases have been sent to the releaser process.
   void awaitSent() {
     var sent = new CompletableFuture<Done>();
     steps.afterCalls(() -> sent.complete(Done.DONE));
     sent.completeOnTimeout(Done.DONE, ClientCore.FAREWELL, TimeUnit.NANOSECONDS).join();
   }
 
-  /// Ends the process, because the client has revoked its leases by itself.
+  /// Ends the releaser process, because the client has revoked its leases by itself.
   void dismiss() {
     steps.close();
     steps.afterCalls(this::stop);

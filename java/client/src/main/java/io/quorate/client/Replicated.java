@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A command takes effect at most once, however often the client has to repeat it. A call that
 /// fails throws a [QuorateException]: `Refused` if the command never takes effect, and `Unknown` if
-/// it may. A copy that cannot be sure to be right stops, and refuses all further calls.
+/// it may. A copy that cannot be sure that its state is correct stops, and refuses all further
+/// calls.
 ///
 /// @param <M> the machine
 /// @param <C> its commands
@@ -51,7 +52,8 @@ public final class Replicated<M extends Machine<C, A>, C, A extends @Nullable Ob
   ///
   /// @throws IllegalArgumentException if the command has more than 512 KiB, or if the codec cannot
   ///   decode its own bytes
-  /// @throws IllegalStateException if the machine itself calls this, which would never end
+  /// @throws IllegalStateException if the machine itself calls this method, because the call would
+  ///   never return
   public A apply(C command) {
     var bytes = Copy.encode(type, command);
     return copy.await((core, reply) -> core.submit(bytes, reply));
@@ -66,8 +68,8 @@ public final class Replicated<M extends Machine<C, A>, C, A extends @Nullable Ob
   }
 
   /// Runs a function on the machine, between two commands. The function must not change the
-  /// machine, and its result must not share anything mutable with it. What it throws is thrown
-  /// here.
+  /// machine, and its result must not share anything mutable with it. An exception from the
+  /// function is rethrown to the caller.
   ///
   /// The read is linearizable, unless the client or [#reading] has set another level.
   public <R extends @Nullable Object> R read(Function<? super M, R> query) {
@@ -92,14 +94,14 @@ public final class Replicated<M extends Machine<C, A>, C, A extends @Nullable Ob
     return copy.core().position();
   }
 
-  /// The version that the machine has in this copy. Send a command that older code cannot apply
-  /// only when the version has risen.
+  /// Returns the machine's version in this copy. A command that older code cannot apply must not be
+  /// sent before the version has risen.
   public int version() {
     return copy.core().version();
   }
 
-  /// Completes when the copy is closed. Fails with a [QuorateException] if the copy stops by
-  /// itself.
+  /// Returns a future that completes when the copy is closed. It fails with a [QuorateException] if
+  /// the copy stops by itself.
   public CompletableFuture<Void> ended() {
     return copy.ended();
   }

@@ -34,7 +34,7 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
   private final Copy<M, C, A> core;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  /// Waits until the copy has caught up.
+  /// Starts a copy of a machine, and waits until it has caught up with the log.
   RunningCopy(Calls calls, String protocol, MachineType<M, C, A> type) {
     shell = calls.shell();
     group = calls.view().group();
@@ -54,8 +54,8 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
         });
   }
 
-  /// Says in a timeout that the copy has not started. A start makes many calls, so a bare timeout
-  /// would not name the failed step.
+  /// Rewords a timeout error to say that the copy has not started. A start makes many calls, so a
+  /// bare timeout would not name the failed step.
   private CallError notStarted(CallError why) {
     return why.is(Status.Code.DEADLINE_EXCEEDED)
         ? CallError.refused(
@@ -92,7 +92,8 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     return ended.copy();
   }
 
-  /// Runs a request, and waits for its answer. An interrupt ends the wait, and stays set.
+  /// Runs a request, and waits for its answer. An interrupt ends the wait, and the interrupt flag
+  /// stays set.
   <T extends @Nullable Object> T await(Request<M, C, A, T> request) {
     if (thread.isCurrent()) {
       throw new IllegalStateException(
@@ -123,13 +124,14 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     final CompletableFuture<T> future = new CompletableFuture<>();
     private final AtomicBoolean isDone = new AtomicBoolean();
 
-    /// Completes the future, and so runs the functions that depend on it.
+    /// The executor that completes the answer's future, and therefore runs the functions that
+    /// depend on that future.
     private final Executor completer;
 
-    /// Only the loop uses it.
+    /// The command or read that is under way. Only the client's event loop uses this field.
     @Nullable Pending call;
 
-    /// What the function of a read has thrown.
+    /// The exception that the function of a read has thrown, if any.
     private volatile @Nullable Throwable thrown;
 
     Answer(Executor completer) {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// - A hit fulfils the cache's [level][CacheBuilder#consistency]. If the cache cannot keep its
 ///   level, a lookup is a miss, or [fails][CacheBuilder#failingWhenUnavailable].
 /// - A value that was loaded before an eviction is never stored after it. So change the source
-///   first, and then call [#evict]. Or use a [#change], which also covers the time between.
+///   first, and then call [#evict]. Or use a [#change], which also covers the time between those
+///   two steps.
 /// - A program always sees its own evictions and puts. If one of them fails, the cache misses that
 ///   key and repeats the eviction, until the cluster confirms it or the cache is closed.
 ///
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedCache<V> implements AutoCloseable {
   private static final long WARNING_PAUSE = 60 * Loop.SECOND;
 
-  /// A change that has been open for this long probably belongs to a program that has died.
+  /// The age at which an open [CacheChange] probably belongs to a program that has died.
   private static final Duration ABANDONED = Duration.ofMinutes(1);
 
   private final String name;
@@ -111,8 +112,8 @@ public final class SharedCache<V> implements AutoCloseable {
     }
     long end = lookups.shell().now() + loadWait;
     while (true) {
-      // A thread that has waited reads the cache again instead of taking the other thread's value,
-      // which may be older than an eviction.
+      // A thread that has waited for another thread's load reads the cache again instead of taking
+      // that thread's value, which may be older than an eviction.
       var found = read(key);
       long left = end - lookups.shell().now();
       if (found.value().isPresent() || !found.canStore() || left <= 0) {
@@ -177,15 +178,16 @@ public final class SharedCache<V> implements AutoCloseable {
     }
   }
 
-  /// Ends or reports the change of a program that has probably died. The current lookup stores no
-  /// value in either case.
+  /// Checks the age of an open [CacheChange], and ends or reports the change if its program has
+  /// probably died. In either case, the current lookup stores no value.
   private void checkAge(OpenChange change) {
     var began = Instant.ofEpochMilli(change.beganMillis());
     var age = Duration.between(began, Instant.now());
     if (changeTimeout != null && age.compareTo(changeTimeout) > 0) {
       if (unlessUnavailable(() -> lookups.run(task -> protocol.endAbandoned(task, change)))
           .orElse(false)) {
-        // Each is logged, because it may explain an old value.
+        // Every change that is ended after its timeout is logged, because it may explain why a
+        // program saw an old value.
         log(
             "has ended a change after its timeout",
             "the process \"%s\" began the change %s at %s"
@@ -207,8 +209,8 @@ public final class SharedCache<V> implements AutoCloseable {
     }
   }
 
-  /// Decodes a cached value. One that the codec cannot read, as from another version of the
-  /// program, counts as a miss, so that a load replaces it.
+  /// Decodes a cached value. A value that the codec cannot read, such as one from another version
+  /// of the program, counts as a miss, so that a load replaces it.
   private @Nullable V decode(@Nullable Reading<V> reading) {
     try {
       return reading == null ? null : reading.value(decoder);
@@ -264,9 +266,9 @@ public final class SharedCache<V> implements AutoCloseable {
     counters.puts.increment();
   }
 
-  /// Stores the result of a closed change that has [expected][CacheChange#expectPut] it. If another
-  /// change of the key has overlapped that one, the key is evicted, because either may be the
-  /// newer.
+  /// Stores the new value of a key after a closed change that has [expected][CacheChange#expectPut]
+  /// this put. If another change of the key has overlapped that change, the key is evicted instead,
+  /// because either value may be the newer one.
   public void put(String key, V value, CacheChange change) {
     requireValid(key);
     var miss = change.missFor(key);
@@ -287,7 +289,7 @@ public final class SharedCache<V> implements AutoCloseable {
     try {
       return encode(Objects.requireNonNull(value, "the value is null: use evict"));
     } catch (RuntimeException e) {
-      evict(key); // the old value is outdated all the same
+      evict(key); // the old value is outdated even though the new one cannot be stored
       throw e;
     }
   }
@@ -301,8 +303,9 @@ public final class SharedCache<V> implements AutoCloseable {
     }
   }
 
-  /// Stores a value unless the key has one. It is linearizable at each level. Like [#put], it
-  /// ignores earlier evictions, so it does not suit the result of a load.
+  /// Stores a value unless the key already has one. The operation is linearizable at every
+  /// consistency level. Like [#put], it ignores earlier evictions, so it is not suitable for
+  /// storing the result of a load.
   ///
   /// @return the value that the key has; empty if the given one was stored
   /// @throws QuorateException if the outcome is not known
@@ -316,13 +319,14 @@ public final class SharedCache<V> implements AutoCloseable {
       if (present != null) {
         return Optional.of(present);
       } else if (found.isChanging()) {
-        return Optional.empty(); // as if the change had evicted the value at once
+        // reports success, as if the open change had evicted the new value at once
+        return Optional.empty();
       } else if (writes.run(task -> protocol.storeOnce(task, found, bytes))) {
         counters.puts.increment();
         return Optional.empty();
       }
-      // Another client has stored the key first, or has evicted a key that shares its eviction
-      // marker with this one.
+      // The loop tries again, because another client has stored the key first, or has evicted a key
+      // that shares its eviction marker with this key.
     }
   }
 
@@ -343,7 +347,7 @@ public final class SharedCache<V> implements AutoCloseable {
     counters.evictions.increment();
   }
 
-  /// Returns a change that has no keys yet. It calls no node.
+  /// Returns a new [CacheChange] that covers no keys yet. No node is called.
   public CacheChange change() {
     return new CacheChange(this, protocol);
   }
@@ -355,7 +359,9 @@ public final class SharedCache<V> implements AutoCloseable {
     await(start(work));
   }
 
-  /// @param key null for all keys
+  /// Runs an eviction, waits for its result, and counts it.
+  ///
+  /// @param key the evicted key; null for all keys
   <T> T evict(@Nullable String key, Function<Task, Promise<T>> work) {
     requireOpen();
     requireValid(Objects.requireNonNullElse(key, ""));
@@ -409,7 +415,8 @@ public final class SharedCache<V> implements AutoCloseable {
 
   private static void requireValid(String key) {
     ByteSequence.of(
-        Objects.requireNonNull(key, "the key is null")); // refuses a key that UTF-8 cannot encode
+        // called only to refuse a key that UTF-8 cannot encode
+        Objects.requireNonNull(key, "the key is null"));
   }
 
   private void requireOpen() {
@@ -423,7 +430,8 @@ public final class SharedCache<V> implements AutoCloseable {
     return counters.statistics(copies);
   }
 
-  /// Drops the local copies, and ends their watch. The entries stay in the cluster.
+  /// Closes the cache, which drops its local copies and ends the watch that keeps them current. The
+  /// entries stay in the cluster.
   @Override
   public void close() {
     isClosed = true;

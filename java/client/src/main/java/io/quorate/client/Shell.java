@@ -32,25 +32,27 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Connects the threads of a program to the core, which runs on its loop. All views of a client
-/// share one shell.
+/// Connects the threads of a program to the client's deterministic core, which runs on its own
+/// event loop. All views of a client share one shell.
 final class Shell {
-  /// The longest wait of `close()` for holders to stop their work.
+  /// The longest time that `close()` waits for the holders of locks to stop their work.
   private static final long HOLDER_PATIENCE_SECONDS = 10;
 
-  /// Something on the program's side that ends with the client.
+  /// An object on the program's side, such as a held lock or a subscription, that ends when the
+  /// client closes.
   interface Dependent {
-    /// The client closes, and the core has reported all locks as lost.
+    /// Called when the client closes, after the core has reported all locks as lost.
     ///
-    /// @return completes when the work that needs a lock has stopped
+    /// @return a future that completes when the work that needs a lock has stopped
     CompletableFuture<Done> onClose();
 
-    /// The JVM is ending, and waits for the result.
+    /// Called when the JVM is shutting down. The shutdown waits for the returned future.
     default CompletableFuture<Done> onExit() {
       return done();
     }
 
-    /// Completes when the program no longer holds the lock or permit that this stands for.
+    /// Returns a future that completes when the program no longer holds the lock or permit that
+    /// this dependent stands for.
     default CompletableFuture<Done> released() {
       return done();
     }
@@ -82,6 +84,8 @@ final class Shell {
 
   private volatile @Nullable CallError crash;
 
+  /// Creates the client's transports and its core, and registers a shutdown hook.
+  ///
   /// @param tls null if no endpoint can use TLS
   /// @param sharesStreams see [ClientBuilder#withoutSharedStream]
   /// @param ports finds the nodes that are called without gRPC
@@ -98,7 +102,8 @@ final class Shell {
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException e) {
-      post(() -> core.finishExit(releaser::add)); // the JVM is ending already
+      // no hook can be added, because the JVM is already shutting down
+      post(() -> core.finishExit(releaser::add));
     }
   }
 
@@ -106,7 +111,8 @@ final class Shell {
     return CompletableFuture.completedFuture(Done.DONE);
   }
 
-  /// A duration for the core. A negative one counts as 0, and a very long one never ends.
+  /// Converts a duration to nanoseconds for the core. A negative duration becomes 0, and a very
+  /// long one becomes `Loop.FOREVER`.
   static long nanos(Duration duration) {
     return Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(duration), Loop.FOREVER));
   }
@@ -193,7 +199,8 @@ final class Shell {
     return loop.offer(action);
   }
 
-  /// Work of the core, as other threads see it.
+  /// A piece of work that runs on the client's event loop, and whose result other threads can wait
+  /// for.
   final class Job<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private @Nullable Task task;
@@ -211,7 +218,7 @@ final class Shell {
       post(() -> Objects.requireNonNull(task).cancel(CallError.INTERRUPTED));
     }
 
-    /// Waits for the result. An interrupt cancels the work, and stays set.
+    /// Waits for the result. An interrupt cancels the work, and the interrupt flag stays set.
     T await() {
       try {
         return result.get();
@@ -245,11 +252,12 @@ final class Shell {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (ExecutionException e) {
-        // Any outcome ends the wait.
+        // A failure is ignored, because the caller waits only for the end of the work.
       }
     }
 
-    /// Functions that depend on the returned future never run on the loop.
+    /// Returns a future of the job's converted result. Functions that depend on the returned future
+    /// never run on the loop.
     <R> CompletableFuture<R> future(Function<T, R> conversion) {
       return result.whenCompleteAsync((value, failure) -> {}, threads).thenApply(conversion);
     }
@@ -311,7 +319,8 @@ final class Shell {
     return CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new));
   }
 
-  /// Tells the holders, waits for them, and releases their locks. An interrupt does not prevent it.
+  /// Closes the client: tells the holders of locks, waits for them to stop, and releases their
+  /// locks. An interrupt does not prevent the closing.
   void close() {
     if (isClosing.getAndSet(true)) {
       if (dependents.stream().noneMatch(Dependent::isCurrent)) {
@@ -340,7 +349,7 @@ final class Shell {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The JVM is ending.
+      // The shutdown hook cannot be removed, because the JVM is already shutting down.
     }
   }
 }

@@ -23,7 +23,7 @@ import java.util.function.Function;
 ///
 /// Transactions are not thread-safe.
 public final class SoftwareTransaction {
-  /// What the views of all groups share.
+  /// The state that all views of one transaction share, whichever group they use.
   private static final class State {
     boolean hasEnded;
     boolean hasMetConflict;
@@ -43,7 +43,8 @@ public final class SoftwareTransaction {
     this.state = state;
   }
 
-  /// Runs a function until nothing that it has read was changed by others meanwhile.
+  /// Runs a function in a transaction, and repeats it until no other client has changed what it
+  /// read.
   static <T> T run(Calls calls, Function<SoftwareTransaction, T> function) {
     var retries = new TransactionRetries(calls.shell().now());
     var next = new BufferedTransaction();
@@ -62,7 +63,8 @@ public final class SoftwareTransaction {
             || !e.code().equals(Status.Code.OUT_OF_RANGE.name())) {
           throw e;
         }
-        // The revision of the reads was compacted, or its group was deleted and created again.
+        // The function runs again, because the revision of its reads was compacted, or their group
+        // was deleted and created again.
       } catch (RuntimeException | Error e) {
         if (transaction.sawOneMoment()) {
           throw e;
@@ -80,7 +82,7 @@ public final class SoftwareTransaction {
     try {
       return state.hasEnded || calls.run(buffer::confirmReads);
     } catch (QuorateException e) {
-      return true; // unknown: the caller gets the function's own failure
+      return true; // consistency is unknown, so the caller gets the function's own failure
     }
   }
 
@@ -141,7 +143,8 @@ public final class SoftwareTransaction {
     return List.copyOf(found.values());
   }
 
-  /// The key after a write; empty after a delete. Its revisions are not known yet.
+  /// Returns the key as a buffered write would leave it, or nothing if the write is a delete. The
+  /// key's revisions are not known yet.
   private static Optional<KeyValue> written(RequestOp write) {
     var put = write.getRequestPut();
     return write.hasRequestPut()
@@ -182,7 +185,7 @@ public final class SoftwareTransaction {
   /// Makes all writes take effect, and ends the transaction.
   ///
   /// @return false if nothing took effect, because another client has changed what this transaction
-  ///   has read, or was committing writes of the same keys. Begin a new one then
+  ///   has read, or was committing writes of the same keys. In that case, begin a new transaction
   public boolean commit() {
     requireOpen();
     state.hasEnded = true;

@@ -10,17 +10,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Work of the client that calls a listener until it is closed.
+/// Background work of the client, such as a watch, that calls a listener until the subscription is
+/// closed.
 public final class Subscription implements AutoCloseable {
   private final Shell shell;
   private final ListenerQueue listener;
   private final Consumer<QuorateException> onAbort;
   private final Shell.Dependent dependent = this::onClientClose;
 
-  /// Only the loop uses it.
+  /// The task that does the subscription's work. Only the client's event loop uses this field.
   private @Nullable Task task;
 
-  /// @param onAbort is called if the client was closed before, or if it stops by itself
+  /// Creates a subscription that ends when the client closes.
+  ///
+  /// @param onAbort is called if the client was already closed, or if the client stops by itself
   Subscription(Shell shell, Consumer<QuorateException> onAbort) {
     this.onAbort = onAbort;
     this.shell = shell;
@@ -28,6 +31,8 @@ public final class Subscription implements AutoCloseable {
     shell.add(dependent);
   }
 
+  /// Starts the subscription's work on the client's event loop.
+  ///
   /// @param work continues until its task is cancelled
   Subscription begin(View view, Consumer<Task> work) {
     shell.start(
@@ -61,7 +66,9 @@ public final class Subscription implements AutoCloseable {
     listener.call(call);
   }
 
-  /// @return completes on the loop when the listener has returned
+  /// Queues a call of the listener.
+  ///
+  /// @return a promise that completes on the event loop when the listener has returned
   Promise<Done> tellAndWait(Runnable call) {
     var returned = new Promise<Done>();
     listener.call(call);
@@ -74,7 +81,7 @@ public final class Subscription implements AutoCloseable {
     listener.afterCalls(this::close);
   }
 
-  /// Ends it. A call of the listener may still be running, but no further one begins.
+  /// Ends the subscription. A call of the listener may still be running, but no further one begins.
   @Override
   public void close() {
     listener.close();

@@ -26,7 +26,8 @@ final class ThreadHolds {
 
   private final Map<Key, Map<DistributedLock, Entry>> entries = new ConcurrentHashMap<>();
 
-  /// The holds of all objects that stand for the same lock in the store.
+  /// Returns the current thread's holds through all lock objects that stand for the same lock in
+  /// the store as the given object.
   Map<DistributedLock, Entry> ofSameName(DistributedLock lock) {
     return entries.getOrDefault(new Key(lock), Map.of());
   }

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-/// Logs failures of background work that no listener of the program takes.
+/// Logs failures of background work for which the program has no listener.
 final class Warnings {
   private Warnings() {}
 

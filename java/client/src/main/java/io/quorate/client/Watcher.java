@@ -17,7 +17,7 @@ public final class Watcher implements AutoCloseable {
   private final Subscription subscription;
   private final WatchListener listener;
 
-  /// Only the loop uses it.
+  /// The running watch in the client's core. Only the client's event loop uses this field.
   private @Nullable ResumingWatch running;
 
   private Watcher(Shell shell, WatchListener listener) {
@@ -79,7 +79,8 @@ public final class Watcher implements AutoCloseable {
               oldest > 0 ? new QuorateException.Compacted(oldest) : QuorateException.of(why)));
     }
 
-    /// A listener that has thrown may have missed a change, so the watch must not continue.
+    /// Wraps a call of the listener so that an exception ends the watch. A listener that has thrown
+    /// may have missed a change, so the watch must not continue.
     private Runnable endingOnFailure(Runnable call) {
       return () -> {
         try {

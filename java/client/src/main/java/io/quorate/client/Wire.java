@@ -19,7 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Operations and their results in etcd's form.
+/// Converts the client's operations to etcd's protobuf messages, and etcd's responses to the
+/// client's results.
 final class Wire {
   private Wire() {}
 
@@ -184,6 +185,8 @@ final class Wire {
     return result(response, response.getHeader().getRevision());
   }
 
+  /// Converts the response to a transaction into its result.
+  ///
   /// @param revision the revision of the outermost transaction, because nested ones report none
   private static TransactionResult result(TxnResponse response, long revision) {
     return new TransactionResult(

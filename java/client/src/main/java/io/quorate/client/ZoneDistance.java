@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// How far a zone is from the others, as the nodes measure it.
+/// How far a zone is from the other zones, as the nodes measure it.
 ///
 /// @param zone a node without a zone stands for itself, under its own name
 /// @param roundTrips by zone, between the nearest nodes
-/// @param write what a write to the group takes from this zone, without disks and processing. Empty
-///   if the node that answers knows no leader of the group
+/// @param write how long a write to the group takes from this zone, without disks and processing.
+///   Empty if the node that answers knows no leader of the group
 /// @param hasLeader whether the group's leader is in this zone
 public record ZoneDistance(
     String zone, Map<String, Duration> roundTrips, Optional<Duration> write, boolean hasLeader) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// A directory with a CA and its certificates: `NAME.crt` and `NAME.key`, and the revocation list
 /// `ca.crl`. No key or certificate is ever overwritten.
 public final class CertificateDirectory {
-  /// The name of the CA's files.
+  /// The base name of the CA's certificate, key and revocation list files.
   public static final String CA = "ca";
 
   private static final String CA_NAME = "Quorate CA";
@@ -39,7 +39,8 @@ public final class CertificateDirectory {
     this.issuer = issuer;
   }
 
-  /// Uses the CA in the directory, or makes the directory and a CA.
+  /// Opens a certificate directory with the CA that it holds. If there is no CA yet, creates the
+  /// directory and a new CA.
   ///
   /// @throws io.quorate.api.tls.TlsFileException if the files of the CA are not usable
   public static CertificateDirectory open(Path directory) throws IOException {
@@ -68,7 +69,8 @@ public final class CertificateDirectory {
         .anyMatch(type -> Files.exists(directory.resolve(name + type), LinkOption.NOFOLLOW_LINKS));
   }
 
-  /// Makes the files of a node. Its certificate is also valid for its name and for loopback.
+  /// Creates the certificate and the key of a node. Besides the given hosts, the certificate is
+  /// valid for the node's name and for loopback.
   public void addNode(String name, List<String> hosts, Instant end) throws IOException {
     var all = new ArrayList<>(hosts);
     if (HOST_NAME.matcher(name).matches()) {
@@ -78,16 +80,16 @@ public final class CertificateDirectory {
     PemFiles.create(issuer.node(name, all, limited(end)), certificate(name), key(name));
   }
 
-  /// Makes the files of a client.
+  /// Creates the certificate and the key of a client.
   public void addClient(String name, Instant end) throws IOException {
     PemFiles.create(issuer.client(name, limited(end)), certificate(name), key(name));
   }
 
-  /// Copies the certificate and the key of a client into `NAME.p12`. It replaces the copy of an
-  /// earlier certificate.
+  /// Exports the certificate and the key of a client to `NAME.p12`, for import into a browser. An
+  /// earlier export of that name is replaced.
   ///
   /// @param password printable ASCII; may be empty
-  /// @return the file
+  /// @return the path of the exported file
   public Path exportForBrowser(String name, String password) throws IOException {
     var file = directory.resolve(name + ".p12");
     var pair = KeyAndChain.of(TlsFile.read(certificate(name)), TlsFile.read(key(name)));
@@ -95,7 +97,7 @@ public final class CertificateDirectory {
     return file;
   }
 
-  /// Adds certificates to the revocation list, which keeps its entries.
+  /// Adds the named certificates to the revocation list. The list keeps its earlier entries.
   public void revoke(List<String> names) throws IOException {
     var certificates = new ArrayList<X509Certificate>();
     for (var name : names) {
@@ -110,7 +112,8 @@ public final class CertificateDirectory {
       certificates.add(certificate);
     }
     var file = revocationList();
-    // A CA that this class has made gets a list at its creation, so a missing list was lost.
+    // This class creates a revocation list together with each CA. If such a CA has no list, the
+    // list was therefore lost.
     if (!names.isEmpty()
         && Files.notExists(file)
         && CA_NAME.equals(Certificates.commonName(issuer.ca().certificate()))) {
@@ -133,7 +136,7 @@ public final class CertificateDirectory {
     }
   }
 
-  /// The end of a certificate's validity, which is not after the end of the CA's validity.
+  /// Limits the requested end of a certificate's validity to the end of the CA's validity.
   public Instant limited(Instant end) {
     var last = issuer.ca().certificate().getNotAfter().toInstant();
     return end.isAfter(last) ? last : end;

@@ -12,7 +12,8 @@ import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Turns `--cipher-suites`, which has Go's names, into the suites of an engine.
+/// Turns the value of `--cipher-suites`, which uses Go's names, into the cipher suites of a TLS
+/// engine.
 final class CipherSuites {
   private static final Logger LOG = LoggerFactory.getLogger(CipherSuites.class);
 
@@ -29,7 +30,7 @@ final class CipherSuites {
           "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
           "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
-  /// Older suites that etcd knows, and that an engine may have dropped.
+  /// Matches older cipher suites that etcd knows, and that a TLS engine may no longer support.
   private static final Pattern OLDER =
       Pattern.compile(
           "TLS_(ECDHE_ECDSA|ECDHE_RSA|RSA)_WITH_(RC4_128_SHA|3DES_EDE_CBC_SHA|AES_(128|256)_CBC_SHA"
@@ -37,7 +38,9 @@ final class CipherSuites {
 
   private CipherSuites() {}
 
-  /// @param wanted empty for the default
+  /// Returns the cipher suites to enable: those of TLS 1.3, and the configured ones of TLS 1.2.
+  ///
+  /// @param wanted the configured names; empty for the default suites
   /// @throws UsageException if a name is unknown, or no suite of TLS 1.2 remains
   static List<String> of(List<String> wanted, SslProvider provider)
       throws GeneralSecurityException {

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// The TLS contexts for new connections, built from one version of the files for clients or for
 /// peers.
 ///
-/// @param serving null if the side has no certificate
-/// @param dialing null for the side of clients
-/// @param check null if the other end is not verified
+/// @param serving the context for accepted connections; null if the side has no certificate
+/// @param dialing the context for outgoing connections; null for the side of clients
+/// @param check verifies the other end's certificate; null if the other end is not verified
 /// @param own the certificate of the listeners
 record Contexts(
     @Nullable SslContext serving,
@@ -47,7 +47,8 @@ record Contexts(
     SslProvider provider,
     List<Expiry> expiries) {
 
-  /// gRPC clients offer only `h2`. All others get HTTP/1.1, which the HTTP handler speaks.
+  /// The protocols that ALPN negotiates. gRPC clients offer only `h2`. All other clients get
+  /// HTTP/1.1, which the HTTP handler speaks.
   private static final ApplicationProtocolConfig ALPN =
       new ApplicationProtocolConfig(
           ApplicationProtocolConfig.Protocol.ALPN,
@@ -56,8 +57,10 @@ record Contexts(
           ApplicationProtocolNames.HTTP_1_1,
           ApplicationProtocolNames.HTTP_2);
 
-  /// The content of the files of a side at one time.
+  /// The content of the TLS files for clients or for peers, as read at one time.
   record Contents(Map<TlsConfig.File, TlsFile> files) {
+    /// Reads all TLS files of one side (clients or peers).
+    ///
     /// @throws UsageException if a file cannot be read
     static Contents read(TlsConfig.Side side) {
       var files = new LinkedHashMap<TlsConfig.File, TlsFile>();
@@ -67,7 +70,8 @@ record Contexts(
       return new Contents(files).withRevocationsOf(side);
     }
 
-    /// These contents, with the revocation list as it is now, if it exists.
+    /// Returns a copy of these contents in which the revocation list, if its file exists, has been
+    /// read again.
     Contents withRevocationsOf(TlsConfig.Side side) {
       var all = new LinkedHashMap<>(files);
       side.revocationList()
@@ -98,6 +102,8 @@ record Contexts(
     }
   }
 
+  /// Builds the TLS contexts of one side (clients or peers) from the content of its files.
+  ///
   /// @throws UsageException if the files or the settings are not usable
   static Contexts of(TlsConfig config, TlsConfig.Side side, Contents contents) {
     try {
@@ -175,9 +181,10 @@ record Contexts(
   }
 
   /// Chooses the TLS engine. The automatic choice is the JDK if BoringSSL would probably refuse the
-  /// certificates of others. A CA with a type of key that BoringSSL lacks suggests that the
-  /// certificates of others have such keys. A peer certificate without `digitalSignature` suggests
-  /// that the certificates of the other nodes lack it too.
+  /// certificates of clients or peers. There are two signs of that. If a trusted CA has a key type
+  /// that BoringSSL lacks, the certificates that it signed probably have such keys too. If this
+  /// node's peer certificate lacks `digitalSignature`, those of the other nodes probably lack it
+  /// too.
   private static SslProvider provider(
       TlsConfig.Engine engine,
       TlsConfig.Side side,

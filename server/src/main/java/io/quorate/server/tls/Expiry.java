@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The certificate of a file that expires first.
+/// A TLS file, together with the certificate in it that expires first.
 public record Expiry(TlsConfig.File file, X509Certificate certificate) {
   private static final Duration NOTICE = Duration.ofDays(30);
 
@@ -17,8 +17,8 @@ public record Expiry(TlsConfig.File file, X509Certificate certificate) {
     return new Expiry(file, chain.stream().min(Comparator.comparing(Expiry::endOf)).orElseThrow());
   }
 
-  /// The first expiry in a bundle of CAs. Bundles often keep CAs that have expired, so those count
-  /// only if all have expired.
+  /// Returns the first expiry in a bundle of CAs. Bundles often keep CAs that have expired, so an
+  /// expired CA counts only if all CAs in the bundle have expired.
   static Expiry ofBundle(TlsConfig.File file, List<X509Certificate> bundle) {
     var valid = bundle.stream().filter(each -> endOf(each).isAfter(Instant.now())).toList();
     return ofChain(file, valid.isEmpty() ? bundle : valid);
@@ -36,7 +36,8 @@ public record Expiry(TlsConfig.File file, X509Certificate certificate) {
     return certificate.getNotAfter().toInstant();
   }
 
-  /// A sentence for the operator if the certificate is not valid, or expires within 30 days.
+  /// Returns a warning for the operator if the certificate is not valid now, or expires within 30
+  /// days.
   Optional<String> warning() {
     return Certificates.outdated(certificate)
         .or(() ->

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ca the CA's key and certificate
 public record Issuer(KeyAndChain ca) {
-  /// Certificates begin in the past, because the clocks of machines differ.
+  /// How long before its creation a new certificate becomes valid, because the clocks of machines
+  /// differ.
   private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
   private static final int SERIAL_BITS = 127;
@@ -57,7 +58,7 @@ public record Issuer(KeyAndChain ca) {
     return new Issuer(make(null, name, end, Issuer::extendForCa));
   }
 
-  /// Makes a certificate for a node that no CA has signed.
+  /// Makes a self-signed certificate for a node.
   public static KeyAndChain selfSigned(String name, Collection<String> hosts, Instant end) {
     return make(null, name, end, builder -> extendForNode(builder, hosts));
   }
@@ -78,7 +79,7 @@ public record Issuer(KeyAndChain ca) {
 
   /// Makes a revocation list that is valid as long as the CA.
   ///
-  /// @param earlier lists whose entries it keeps
+  /// @param earlier the earlier revocation lists, whose entries the new list keeps
   public X509CRL revoke(List<X509CRL> earlier, Collection<X509Certificate> certificates) {
     var now = Instant.now();
     try {
@@ -108,7 +109,9 @@ public record Issuer(KeyAndChain ca) {
     void addTo(X509v3CertificateBuilder builder) throws IOException;
   }
 
-  /// @param signer null for a certificate that signs itself
+  /// Generates a new key pair and a certificate for it.
+  ///
+  /// @param signer the CA that signs the certificate; null for a self-signed certificate
   private static KeyAndChain make(
       @Nullable KeyAndChain signer, String name, Instant end, Extensions extensions) {
     try {

@@ -15,18 +15,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/// Secures the links between nodes, and ties the node id in a hello to the sender's certificate.
+/// Secures the links between nodes, and checks that the node id in a peer's hello message belongs
+/// to the sender's certificate.
 ///
-/// A signature of the CA is not enough, because kubeadm signs clients with the same CA. The
-/// certificate must be valid for a peer URL that this node has for the id. An unknown node, or one
-/// that asks to join, needs a certificate for all URLs that it names.
+/// A signature of the CA is not enough, because kubeadm signs client certificates with the same CA.
+/// The certificate must be valid for a peer URL that this node has on record for the id. An unknown
+/// node, or one that asks to join, needs a certificate that is valid for all URLs that it names.
 public final class PeerGuard implements LinkGuard {
   private final TlsSide tls;
   private final ServerConfig config;
   private final LongFunction<List<String>> urlsOf;
 
-  /// @param urlsOf the peer URLs of a node by the directory and the flags, never by its own word;
-  ///   empty for an unknown node
+  /// Creates the guard for the peer links of a node.
+  ///
+  /// @param urlsOf returns the peer URLs of a node id according to the directory and the flags,
+  ///   never according to that node's own claim; empty for an unknown node
   public PeerGuard(TlsSide tls, ServerConfig config, LongFunction<List<String>> urlsOf) {
     this.tls = tls;
     this.config = config;
@@ -58,7 +61,8 @@ public final class PeerGuard implements LinkGuard {
     }
     var certificate = Certificates.chainOf(handler.engine().getSession()).getFirst();
     var from = (InetSocketAddress) link.remoteAddress();
-    // A hello without a claim passes this guard, because the node itself refuses it.
+    // A hello message that claims no identity passes this guard, because the node itself refuses
+    // such a message.
     return PeerClaim.of(hello)
         .flatMap(claim ->
             objection(
@@ -72,6 +76,9 @@ public final class PeerGuard implements LinkGuard {
                 }));
   }
 
+  /// Returns why a certificate does not prove the identity that a peer claims, or nothing if it
+  /// does.
+  ///
   /// @param listed the URLs that this node has for the sender's id
   /// @param isLocal whether the connection comes from loopback
   static Optional<String> objection(

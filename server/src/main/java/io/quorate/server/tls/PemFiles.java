@@ -25,9 +25,10 @@ public final class PemFiles {
 
   private PemFiles() {}
 
-  /// Writes two new files, or neither. Only the owner may read the key.
+  /// Writes a certificate and its key to two new files, or writes neither file. Only the owner may
+  /// read the key.
   ///
-  /// @throws java.nio.file.FileAlreadyExistsException if one of them exists
+  /// @throws java.nio.file.FileAlreadyExistsException if one of the files exists
   public static void create(KeyAndChain made, Path certificate, Path key) throws IOException {
     var chain = chainOf(made);
     create(key, keyOf(made), OwnerOnly.FILE);
@@ -55,7 +56,7 @@ public final class PemFiles {
     return block("PRIVATE KEY", made.key().getEncoded());
   }
 
-  /// Replaces the file in one step, because nodes may read it at any time.
+  /// Replaces the file of a revocation list atomically, because nodes may read it at any time.
   public static void replace(X509CRL list, Path file) throws IOException {
     var unfinished = file.resolveSibling(file.getFileName() + ".new");
     try {
@@ -72,7 +73,7 @@ public final class PemFiles {
     create(file, text.getBytes(US_ASCII), attributes);
   }
 
-  /// Writes a new file, or none.
+  /// Writes a new file durably. If the write fails, the file is deleted again.
   static void create(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
     var channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes);
     try (channel) {

@@ -14,7 +14,8 @@ import java.security.cert.Certificate;
 final class Pkcs12File {
   private Pkcs12File() {}
 
-  /// Replaces the file. Only the owner may read it.
+  /// Writes a key and its certificate chain to a PKCS#12 file, replacing any existing file. Only
+  /// the owner may read the file.
   ///
   /// @param name the name under which a browser lists the certificate
   /// @param password printable ASCII; may be empty

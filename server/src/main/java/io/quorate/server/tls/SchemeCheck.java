@@ -26,7 +26,9 @@ final class SchemeCheck extends ChannelInboundHandlerAdapter {
   private final List<Endpoint> urls;
   private boolean isRefused;
 
-  /// @param urls the listen URLs of the port
+  /// Creates the check for one accepted connection.
+  ///
+  /// @param urls the listen URLs of the port that accepted the connection
   SchemeCheck(TlsSide side, List<Endpoint> urls) {
     this.side = side;
     this.urls = urls;

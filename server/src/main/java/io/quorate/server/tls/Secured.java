@@ -17,8 +17,8 @@ import java.time.Instant;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the [SslHandler] of a connection. It lets data pass once the other end is accepted, and
-/// logs one line if it is not.
+/// The pipeline handler that comes after the [SslHandler] of a connection. It lets data pass once
+/// the other end's certificate is accepted, and logs one line if the other end is refused.
 ///
 /// A resumed session skips the [Verifier], and the files may change during a handshake. So the
 /// certificate is verified again at the end of the handshake.
@@ -33,13 +33,14 @@ final class Secured extends ChannelInboundHandlerAdapter {
   private final Channel channel;
   private final SslHandler tls;
 
-  /// The start of a log line, which names the connection.
+  /// The words with which log lines about this connection begin. They identify the connection.
   private final String subject;
 
   private boolean wasConnected;
   private State state = State.HANDSHAKE;
 
-  /// Null until the other end is verified, and if it needs no certificate.
+  /// The result of verifying the other end's certificate. It is null before the verification, and
+  /// stays null if the other end needs no certificate.
   private volatile Verifier.@Nullable Acceptance acceptance;
 
   Secured(TlsSide side, Channel channel, SslHandler tls, String subject) {
@@ -77,9 +78,9 @@ final class Secured extends ChannelInboundHandlerAdapter {
     verify();
   }
 
-  /// Prevents a second handshake. BoringSSL refuses one by itself. The JDK has a setting for that
-  /// only for the whole process. So this method disables all protocol versions of the connection's
-  /// engine, which then cannot begin a handshake.
+  /// Prevents TLS renegotiation on this connection. BoringSSL refuses a second handshake by itself,
+  /// but the JDK's setting for that applies to the whole process. This method therefore disables
+  /// all protocol versions of the connection's engine, which then cannot begin a handshake.
   private void forbidRenegotiation() {
     if (!(tls.engine() instanceof ReferenceCountedOpenSslEngine)) {
       tls.engine().setEnabledProtocols(new String[0]);
@@ -102,8 +103,8 @@ final class Secured extends ChannelInboundHandlerAdapter {
 
   /// Closes the connection if its certificate is revoked now. May be called on any thread.
   void closeIfRevoked(Verifier check) {
-    // The check runs on the connection's loop, so that any verification with the earlier files has
-    // ended before it.
+    // The revocation check runs on the connection's event loop, so that any verification with the
+    // earlier TLS files has ended before the check begins.
     whileOpen(() -> {
       var accepted = acceptance;
       if (accepted != null) {
@@ -181,8 +182,9 @@ final class Secured extends ChannelInboundHandlerAdapter {
     close();
   }
 
-  /// Closes in a later task, so that the TLS handler can send its alert. Skips the later handlers
-  /// of the pipeline, because gRPC's would wait for the running calls.
+  /// Closes the connection in a later task, so that the TLS handler can first send its alert. The
+  /// close skips the later handlers of the pipeline, because gRPC's handler would wait for the
+  /// running calls.
   private void close() {
     state = State.CLOSED;
     var context = channel.pipeline().context(this);

@@ -21,8 +21,9 @@ import java.util.List;
 final class SelfSigned {
   private SelfSigned() {}
 
-  /// The settings of a side with its self-signed certificate, if it asks for one. A certificate is
-  /// made anew if it is missing, expires soon, or lacks a host.
+  /// Returns the TLS settings for clients or peers, completed with a self-signed certificate if the
+  /// settings ask for one. A new certificate is made if the stored one is missing, expires soon, or
+  /// lacks a host.
   ///
   /// @param urls the URLs for which the certificate is valid
   static TlsConfig.Side complete(

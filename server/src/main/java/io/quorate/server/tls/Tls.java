@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The TLS of one node. A thread reads its files every second, and compares their content, because
-/// Kubernetes replaces them by swapping links.
+/// The TLS state of one node. A thread reads the TLS files every second. It detects changes by
+/// comparing their content, because Kubernetes replaces the files by swapping symbolic links.
 public final class Tls {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
@@ -23,12 +23,12 @@ public final class Tls {
   private final Thread watcher =
       Thread.ofPlatform().daemon().name("quorate-certificates").unstarted(this::watch);
 
-  /// The warnings about expiry that were logged.
+  /// The warnings about expiring certificates that have already been logged.
   private final Set<String> logged = new HashSet<>();
 
-  /// Reads the files, and makes the self-signed certificates that are asked for.
+  /// Reads the TLS files, and makes the self-signed certificates that the configuration asks for.
   ///
-  /// @throws UsageException if a file or a setting is not usable; names the flag
+  /// @throws UsageException if a file or a setting is not usable; the message names the flag
   public Tls(ServerConfig config) {
     var tls = config.tls();
     var ownPeerUrls =
@@ -71,12 +71,12 @@ public final class Tls {
         logExpiries();
       }
     } catch (InterruptedException e) {
-      // The node stops.
+      // The watching thread is interrupted when the node stops, and simply ends.
     }
   }
 
-  /// Reloads the files of a side. No failure may end the thread, because later revocations would
-  /// then go unnoticed.
+  /// Reloads the TLS files for clients or for peers. No failure may end the watching thread,
+  /// because later revocations would then go unnoticed.
   private static void reload(TlsSide side) throws InterruptedException {
     try {
       if (side.hasFiles()) {
@@ -102,12 +102,13 @@ public final class Tls {
     return peers;
   }
 
-  /// When the certificates in use expire, file by file.
+  /// Returns, for each TLS file in use, when its certificates expire.
   public List<Expiry> expiries() {
     return Stream.concat(clients.expiries().stream(), peers.expiries().stream()).toList();
   }
 
-  /// Sentences about certificates that expire soon, and about changed files that are not usable.
+  /// Returns warnings about certificates that expire soon, and about changed TLS files that are not
+  /// usable.
   public List<String> warnings() {
     return Stream.concat(clients.warnings().stream(), peers.warnings().stream()).toList();
   }

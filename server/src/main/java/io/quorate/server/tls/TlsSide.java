@@ -42,21 +42,24 @@ public final class TlsSide {
   private final QuietLog log = new QuietLog(LOG);
   private final Set<Secured> open = ConcurrentHashMap.newKeySet();
 
-  /// Verifies certificates off the loop. Each side has its own, so clients cannot delay peers.
+  /// The executor that verifies certificates outside the event loop. Clients and peers have
+  /// separate executors, so clients cannot delay peers.
   private final ThreadPoolExecutor handshakes;
 
-  /// Null until it is needed.
+  /// The TLS contexts for new connections; null until they are first needed.
   private volatile @Nullable Contexts current;
 
-  /// Why the present content of the files is not in use; null if it is.
+  /// The reason why the present content of the TLS files is not in use; null if it is in use.
   private volatile @Nullable String ignored;
 
-  /// The content at the last reading; null if that failed.
+  /// The content of the TLS files when they were last read; null if that reading failed.
   private Contexts.@Nullable Contents seen;
 
   /// The files from which [#current] was made.
   private Contexts.Contents inUse = new Contexts.Contents(Map.of());
 
+  /// Creates the TLS state for clients or for peers, and loads its files if it has any.
+  ///
   /// @throws UsageException if a file is not usable
   TlsSide(TlsConfig config, TlsConfig.Side side) {
     this.config = config;
@@ -107,8 +110,8 @@ public final class TlsSide {
     return side.trusted().isPresent();
   }
 
-  /// The contexts in use. A node without TLS files creates them only here, when another node has an
-  /// https URL.
+  /// Returns the TLS contexts in use. A node without TLS files creates its contexts only in this
+  /// method, when it connects to a node that has an https URL.
   Contexts current() {
     var contexts = current;
     if (contexts == null) {
@@ -118,8 +121,8 @@ public final class TlsSide {
     return contexts;
   }
 
-  /// Makes a listener serve the schemes that its address has in these URLs. Call it before the
-  /// listener is bound.
+  /// Makes a listener accept only the schemes (plain or TLS) that the given URLs name for its
+  /// address. Must be called before the listener is bound.
   public <T extends Channel> T guard(T listener, List<Endpoint> urls) {
     listener.pipeline().addFirst(new Guard(urls));
     return listener;
@@ -178,7 +181,8 @@ public final class TlsSide {
     log.warn(line);
   }
 
-  /// Uses the files for new connections if they have changed and are valid. Called on one thread.
+  /// Reads the TLS files, and uses them for new connections if they have changed and are valid.
+  /// Only one thread calls this method.
   void reload() throws InterruptedException {
     try {
       var before = seen;
@@ -228,7 +232,8 @@ public final class TlsSide {
         use(mixed);
       }
     } catch (UsageException e) {
-      // The list is not usable either, and the warning stays.
+      // The revocation list is as unusable as the other files, so the earlier files and the
+      // existing warning stay.
     }
   }
 

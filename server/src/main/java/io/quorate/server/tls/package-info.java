@@ -1,4 +1,5 @@
-/// TLS for the listeners of a node and for its links, and the making of certificates.
+/// TLS for the listeners of a node and for its links to other nodes, and the creation of
+/// certificates.
 ///
 /// A node without TLS loads no class for cryptography. Only [io.quorate.server.tls.Issuer] uses
 /// Bouncy Castle.

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 /// Runs the node's code before the start, so that the JVM compiles it. A put takes ten times as
 /// long on a cold node.
 ///
-/// Two nodes of a temporary cluster serve clients for a while, in this process and on loopback. So
-/// the code of leaders and of followers is warm. Their data are in a subdirectory of the data
-/// directory, which is deleted afterwards.
+/// Two nodes of a temporary cluster serve clients for a while, in this process and on loopback, so
+/// that the code of both leaders and followers gets compiled. Their data are in a subdirectory of
+/// the data directory, which is deleted afterwards.
 public final class WarmUp {
 
   private static final int NODES = 2;
@@ -53,7 +53,7 @@ public final class WarmUp {
   /// the temporary nodes, which could use all of it on a busy host. No one else may use the data
   /// directory meanwhile.
   ///
-  /// @param config of the node that will start afterwards
+  /// @param config the configuration of the node that will start afterwards
   /// @throws IOException if the warm-up failed; the node can start without it
   public static Result run(ServerConfig config, Duration time)
       throws IOException, InterruptedException {
@@ -94,7 +94,8 @@ public final class WarmUp {
     }
   }
 
-  /// Avoids the ports of the node's own cluster, whose other nodes may be starting on this machine.
+  /// Finds free ports for the temporary nodes. It avoids the ports of the node's own cluster, whose
+  /// other nodes may be starting on this machine.
   private List<Integer> freePorts() throws IOException {
     var spoken = portsOf(config);
     var ports = new ArrayList<Integer>();
@@ -151,7 +152,7 @@ public final class WarmUp {
     return ServerConfig.parse(flags, Map.of(), NODES);
   }
 
-  /// Stops all nodes, even if one fails.
+  /// Stops all temporary nodes, even if stopping one of them fails, and deletes their data.
   private void stop() throws IOException, InterruptedException {
     try {
       Throwable failure = null;

@@ -31,12 +31,12 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Clients that send the most frequent requests to all nodes in a closed loop, and a watcher of
 /// every tenth key.
 ///
-/// They use little CPU, which the servers need: requests are built once, and responses are not
-/// decoded.
+/// The clients use little CPU, because the servers need it: requests are built once, and responses
+/// are not decoded.
 final class WarmUpLoad implements AutoCloseable {
   private static final int IN_FLIGHT = 32;
 
-  /// Most of these keys are not in the cache.
+  /// The number of keys that the warm-up load uses. Most of these keys are not in the cache.
   private static final int KEYS = 4_096;
 
   private static final int LAST_ANSWERS_MILLIS = 200;
@@ -48,6 +48,8 @@ final class WarmUpLoad implements AutoCloseable {
   private final AtomicLong asked = new AtomicLong();
   private final AtomicLong answered = new AtomicLong();
 
+  /// Prepares the requests and a channel to each temporary node.
+  ///
   /// @param ports the nodes' client ports
   WarmUpLoad(List<Integer> ports) {
     channels =
@@ -106,6 +108,8 @@ final class WarmUpLoad implements AutoCloseable {
         Bytes.of(message.build().toByteArray()));
   }
 
+  /// Runs the load until a deadline.
+  ///
   /// @param end deadline on the clock of [System#nanoTime]
   /// @return number of answered calls
   long run(long end) throws InterruptedException {
@@ -115,7 +119,7 @@ final class WarmUpLoad implements AutoCloseable {
       ask(channels.get(client % channels.size()), end, over);
     }
     long rest = end - System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LAST_ANSWERS_MILLIS);
-    over.await(rest, TimeUnit.NANOSECONDS); // calls that are still open are abandoned
+    over.await(rest, TimeUnit.NANOSECONDS); // calls that are still open at this point are abandoned
     return answered.get();
   }
 

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 
 /// Decides how long a node warms up.
 ///
-/// By default, it does so only if the cluster does not need it meanwhile: at a restart while all
-/// other nodes run. Nodes that start together would compete for the processors of a shared host,
-/// and would delay their quorum.
+/// By default, a node warms up only if the cluster does not need it meanwhile, which is the case at
+/// a restart while all other nodes run. Nodes that start together would compete for the processors
+/// of a shared host, and would delay their quorum.
 public final class WarmUpTime {
   private static final Duration AUTOMATIC = Duration.ofMillis(1_500);
 
@@ -24,12 +24,13 @@ public final class WarmUpTime {
   /// have no majority while this one warms up.
   private static final int MIN_OTHERS = 2;
 
-  /// How long the node waits for the others to accept a connection, including their DNS lookups.
+  /// How long the node waits for the other nodes to accept a connection, including their DNS
+  /// lookups.
   private static final int PATIENCE_MILLIS = 500;
 
   private WarmUpTime() {}
 
-  /// Zero for no warm-up.
+  /// Returns how long a node with this configuration warms up, or zero for no warm-up.
   public static Duration of(ServerConfig config) {
     return config.warmUp().orElseGet(() -> areOthersRunning(config) ? AUTOMATIC : Duration.ZERO);
   }

@@ -13,7 +13,10 @@ final class AddressLimit {
     this.perAddress = perAddress;
   }
 
-  /// @return false if the limit is reached. Otherwise [#release] must follow
+  /// Counts a new connection from an address, unless the address has reached its limit.
+  ///
+  /// @return false if the limit is reached. After a result of true, the caller must later call
+  ///   [#release]
   synchronized boolean acquire(String address) {
     if (counts.getOrDefault(address, 0) == perAddress) {
       return false;

@@ -19,15 +19,16 @@ import org.jspecify.annotations.Nullable;
 /// its certificate, and replaces each step of SASL by a [LoginResult]. Used on the connection's
 /// loop.
 final class Authentication {
-  /// The time that a client has for its next token. If SASL is required, the limit also applies to
-  /// the first token. A client may have to ask its KDC in that time.
+  /// The time that a client has to send its next SASL token. If SASL is required, the limit also
+  /// applies to the first token. A client may have to ask its KDC in that time.
   private static final int SECONDS = 30;
 
-  /// The client's connection.
+  /// The operations that authentication needs from the client's connection.
   interface Client {
     String address();
 
-    /// The subject of the verified certificate; null without one.
+    /// Returns the subject of the client's verified certificate, or null if there is no
+    /// certificate.
     @Nullable String subject();
 
     /// Runs a task on the connection's loop, and then asks for the next message. Any thread may
@@ -46,15 +47,16 @@ final class Authentication {
   private final ZooKeeperPort.Parts parts;
   private final @Nullable SaslSteps sasl;
 
-  /// Whole frames that are not passed on yet.
+  /// Complete frames from the client that have not been passed on to the tree yet.
   private Bytes frames = Bytes.EMPTY;
 
   private @Nullable LoginResult loginResult;
 
-  /// Null unless an exchange is under way. A connection has only one.
+  /// The SASL exchange that is under way, or null if there is none. A connection has only one
+  /// exchange.
   private @Nullable SaslExchange exchange;
 
-  /// The step that waits for its turn or is running, and the address in whose queue it is.
+  /// The SASL step that is queued or running, and the client address under which it was queued.
   private @Nullable Runnable step;
 
   private String address = "";
@@ -66,10 +68,12 @@ final class Authentication {
   /// The size of the request for which another thread prepares a login result; 0 if there is none.
   private int busyBytes;
 
-  /// Whether a login result ends the connection.
+  /// Whether a login result has refused the client, which ends the connection.
   private boolean isRefused;
 
-  /// @param sasl null if SASL is off
+  /// Creates the authentication state of one connection.
+  ///
+  /// @param sasl runs the steps of SASL exchanges; null if SASL is off
   Authentication(Client client, ZooKeeperPort.Parts parts, @Nullable SaslSteps sasl) {
     this.client = client;
     this.parts = parts;
@@ -159,7 +163,7 @@ final class Authentication {
         });
   }
 
-  /// Drops the waiting step, because the connection has ended.
+  /// Removes this connection's waiting SASL step from the queue, because the connection has ended.
   void end() {
     if (sasl != null && step != null) {
       sasl.remove(address, step);

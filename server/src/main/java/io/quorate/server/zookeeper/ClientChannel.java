@@ -41,13 +41,14 @@ import org.jspecify.annotations.Nullable;
 /// One connection of a ZooKeeper client. From its first frame on, it takes the place of a gRPC
 /// call. So it shares the client loops, the limits and the counters of other calls.
 final class ClientChannel extends ChannelInboundHandlerAdapter implements Authentication.Client {
-  /// The time for the first frame, including a TLS handshake.
+  /// The time that a new client has to send its first frame, including a TLS handshake.
   static final int FIRST_FRAME_SECONDS = 10;
 
-  /// The time that a client gets to read the last replies.
+  /// The time that a client gets to read the last replies before its connection is closed.
   private static final int CLOSE_SECONDS = 2;
 
-  /// The time in which the last requests of a client that has left may still take effect.
+  /// How long the last requests of a client may still take effect after the client has
+  /// disconnected.
   private static final int LAST_REQUESTS_SECONDS = 10;
 
   private final Channel channel;
@@ -58,13 +59,14 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   private final Authentication authentication;
   private final ArrivingRequest memory;
 
-  /// Null before the first frame.
+  /// The call that stands for this connection; null until the first frame has arrived.
   private @Nullable Call call;
 
   private @Nullable Future<?> timer;
   private boolean isOver;
 
-  /// The client has asked to end its session, and has closed the connection without waiting.
+  /// Whether the client has asked to end its session, and has closed the connection without waiting
+  /// for the reply.
   private boolean hasLeft;
 
   ClientChannel(
@@ -120,7 +122,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   }
 
   private void answer(String word) {
-    // A probe such as `nc -N` ends its output after the word, and still waits for the answer.
+    // A probe such as `nc -N` closes its output after the four-letter command, and still waits for
+    // the answer.
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     end();
     parts
@@ -148,8 +151,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     }
   }
 
-  /// Passes messages while the handler wants them. It may ask for the next one while it handles
-  /// one.
+  /// Passes the client's messages to the call's handler for as long as the handler asks for them.
+  /// The handler may ask for the next message while it handles the current one.
   private void passMessages() throws MalformedException {
     while (!isOver && call != null && call.wantsRequest()) {
       if (authentication.isIdle() && input.hasFrames()) {
@@ -190,7 +193,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
             }
           });
     } catch (RejectedExecutionException e) {
-      // The node has stopped.
+      // The event loop rejects the task only when the node has stopped, so the task is dropped.
     }
   }
 
@@ -233,7 +236,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
                 what, address(), url.endpoint(), why.replaceFirst("^(quorate|etcdserver): ", "")));
   }
 
-  /// Replaces the texts that are meant for etcd's clients.
+  /// Returns advice that suits ZooKeeper's clients, in place of an error text that is meant for
+  /// etcd's clients.
   private String adviceFor(@Nullable Failure reason, String text) {
     if (url.isShared() && (reason == Failure.PERMISSION_DENIED || reason == Failure.NOT_A_TREE)) {
       return "the user of the certificate \"%s\" needs a home that is a tree or was never written, with readwrite on all its keys"
@@ -249,7 +253,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     };
   }
 
-  /// Takes no further input.
+  /// Stops taking input from the client, and schedules the close of the connection.
   private void end() {
     isOver = true;
     authentication.end();

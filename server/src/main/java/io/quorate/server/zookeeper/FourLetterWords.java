@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Answers ZooKeeper's four-letter commands, which probes and monitors use. They need no session,
-/// so the answers reveal no path and no client. Used on the node loop.
+/// Answers ZooKeeper's four-letter commands, which probes and monitors use. The commands need no
+/// session, so the answers reveal no znode path and nothing about a client. Used on the node loop.
 public final class FourLetterWords {
   /// The version that the node reports. Clients choose their features by its first numbers.
   private static final String VERSION = "3.9.6-quorate-" + Version.QUORATE;
@@ -30,9 +30,9 @@ public final class FourLetterWords {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /// A tree that takes clients.
+  /// The state and the counts of a tree that accepts clients.
   ///
-  /// @param here empty if this node forwards the connections
+  /// @param here the local replica of the tree; empty if this node forwards the connections
   private record Tree(
       Optional<ServedGroup> here, long zxid, long sessions, long znodes, long bytes) {}
 
@@ -42,8 +42,10 @@ public final class FourLetterWords {
   private final Optional<RemoteTrees> remote;
   private final RpcCounters calls;
 
+  /// Creates the responder for the four-letter commands of one node.
+  ///
   /// @param certificatesNameUsers whether `--client-cert-auth` is set
-  /// @param groups empty if the node is out of service
+  /// @param groups the services of the node's groups; empty if the node is out of service
   public FourLetterWords(
       ZooKeeperConfig config,
       boolean certificatesNameUsers,
@@ -57,7 +59,7 @@ public final class FourLetterWords {
     this.remote = groups.filter(_ -> !names.isEmpty()).map(all -> new RemoteTrees(all, names));
   }
 
-  /// Begins to follow the trees that have no replica here.
+  /// Starts to poll the state of the trees that have no replica on this node.
   public void start() {
     remote.ifPresent(RemoteTrees::follow);
   }
@@ -77,8 +79,8 @@ public final class FourLetterWords {
     };
   }
 
-  /// A line for each port that refuses all clients. The lines name no group, because every user may
-  /// read them.
+  /// Returns a warning for each ZooKeeper port that refuses all clients. The warnings name no
+  /// group, because every user may read them.
   public List<String> warnings() {
     var lines = new ArrayList<String>();
     for (var url : config.listen()) {
@@ -120,7 +122,8 @@ public final class FourLetterWords {
                 + " all keys of the group");
   }
 
-  /// Empty unless the group takes clients through this port.
+  /// Returns the tree behind a ZooKeeper port, or nothing if its group does not accept clients
+  /// through that port.
   private Optional<Tree> serving(GroupRegistry registry, ZooKeeperConfig.Url url) {
     if (refusal(registry, url).isPresent() || registry.ofDefault().node().outOfService() != null) {
       return Optional.empty();
@@ -132,8 +135,8 @@ public final class FourLetterWords {
     return Optional.ofNullable(registry.named(url.group()))
         .filter(here -> here.group().leadership().leader() != null)
         .filter(here -> here.group().fitness().refusal() == null)
-        // A four-letter command has no user, and so no home. A shared port therefore shows only the
-        // node, with its role in `default`.
+        // A four-letter command has no user, and therefore no home group. A port that several trees
+        // share thus shows only the node, with its role in the group `default`.
         .map(here -> url.isShared() ? new Tree(Optional.of(here), 0, 0, 0, 0) : treeOf(here));
   }
 

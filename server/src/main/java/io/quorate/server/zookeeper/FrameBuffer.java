@@ -24,13 +24,15 @@ final class FrameBuffer {
   private byte[] array = NONE;
   private int length;
 
-  /// The end of the last whole frame.
+  /// The offset in the buffer at which the last complete frame ends.
   private int whole;
 
   private boolean hasHadFrame;
   private boolean endsSession;
 
-  /// @param flag the name of the flag that sets the limit
+  /// Creates an empty buffer that accepts frames up to the given size.
+  ///
+  /// @param flag the name of the command-line flag that sets the size limit
   FrameBuffer(int maxFrameBytes, String flag) {
     this.flag = flag;
     this.maxFrameBytes = maxFrameBytes;
@@ -59,6 +61,8 @@ final class FrameBuffer {
             .filter(text -> text.matches("[a-z]{4}"));
   }
 
+  /// Returns whether the buffer holds at least one complete frame.
+  ///
   /// @throws MalformedException if a frame states a length beyond the limit
   boolean hasFrames() throws MalformedException {
     var bytes = ByteBuffer.wrap(array);

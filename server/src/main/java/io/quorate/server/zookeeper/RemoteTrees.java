@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Tracks the state of the groups for which this node has a port, but no available replica. It asks
-/// their voters at intervals, so a probe neither waits for another node nor causes a call. Used on
-/// the node loop.
+/// Tracks the state of the groups for which this node has a port, but no available replica. It
+/// polls their voters, so a probe with a four-letter command neither waits for another node nor
+/// causes a call. Used on the node loop.
 final class RemoteTrees {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -41,7 +41,7 @@ final class RemoteTrees {
     this.names = names;
   }
 
-  /// Asks now, and again after each interval.
+  /// Asks the voters of the remote trees for their state, now and again after each interval.
   void follow() {
     reports.values().removeIf(report -> node.now() - report.arrival > VALID_NANOS);
     var registry = groups.registry();
@@ -75,8 +75,9 @@ final class RemoteTrees {
     }
   }
 
-  /// The newest state of a voter that would take a connection; empty if there is none. Such a voter
-  /// knows a leader, and its group is a tree or was never written.
+  /// Returns the newest state that was reported by a voter that would accept a connection, or
+  /// nothing if there is no such voter. A voter accepts connections if it knows a leader, and its
+  /// group is a tree or was never written.
   Optional<GroupStatus> serving(int group) {
     return reports.entrySet().stream()
         .filter(each -> each.getKey().group == group && node.isReachable(each.getKey().node))

@@ -12,7 +12,8 @@ import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the steps of all exchanges outside the loops, because they read files and decrypt.
+/// Runs the steps of all SASL exchanges outside the event loops, because the steps read files and
+/// decrypt.
 ///
 /// No step is refused, because some clients never try again. A connection has only one step under
 /// way, so the limits on connections also limit the queue. The addresses take turns, so the clients

@@ -27,11 +27,11 @@ import org.slf4j.LoggerFactory;
 
 /// The listeners for ZooKeeper's clients.
 public final class ZooKeeperPort {
-  /// What all connections share.
+  /// The objects and settings that all connections of ZooKeeper's clients share.
   ///
   /// @param method serves a connection; empty if the node is out of service
   /// @param node runs a task on the node loop
-  /// @param maxRequestBytes the limit of all clients
+  /// @param maxRequestBytes the node's general limit on the size of a request
   /// @param certificatesNameUsers whether `--client-cert-auth` is set
   public record Parts(
       Optional<ServerMethodDefinition<InputStream, Response>> method,
@@ -50,8 +50,10 @@ public final class ZooKeeperPort {
   /// The open connections. Once this group is closed, it also closes each connection that is added.
   private final ChannelGroup connections;
 
-  /// @param loops own the connections
-  /// @param acceptor empty if SASL is off
+  /// Creates the ZooKeeper ports of a node, which do not listen yet.
+  ///
+  /// @param loops the event loops that own the connections
+  /// @param acceptor begins SASL exchanges; empty if SASL is off
   public ZooKeeperPort(EventLoopGroup loops, Parts parts, Optional<SaslAcceptor> acceptor) {
     this.sasl = acceptor.map(SaslSteps::new).orElse(null);
     this.loops = loops;
@@ -59,7 +61,7 @@ public final class ZooKeeperPort {
     this.connections = new DefaultChannelGroup(loops.next(), true);
   }
 
-  /// Called outside the loops.
+  /// Starts to listen for ZooKeeper's clients at a URL. Must be called outside the event loops.
   ///
   /// @return the bound address, with the actual port where 0 was configured
   /// @throws IOException if the address is not available
@@ -105,7 +107,7 @@ public final class ZooKeeperPort {
     }
   }
 
-  /// Accepts no more connections. Open ones remain.
+  /// Stops accepting connections. Connections that are already open remain open.
   public void shutDown() {
     listening.forEach(Channel::close);
   }

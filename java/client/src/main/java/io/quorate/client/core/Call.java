@@ -35,9 +35,9 @@ public final class Call<Q, A> {
     READ(false, true),
     /// A read that is too expensive to run at two nodes at a time.
     LONG_READ(false, false),
-    /// Repeated only if it certainly had no effect.
+    /// A write that is repeated only if it certainly had no effect.
     WRITE(true, false),
-    /// Takes effect once, however often it is sent.
+    /// A write that takes effect once, however often it is sent.
     IDEMPOTENT_WRITE(true, true);
 
     private final boolean isWrite;
@@ -53,10 +53,12 @@ public final class Call<Q, A> {
   private static final long MAX_PATIENCE = Loop.SECOND;
   private static final long MIN_ATTEMPT = 10 * Loop.SECOND;
 
-  /// The header with a call's timeout has at most eight digits.
+  /// The largest number that fits in the header with a call's timeout, which allows at most eight
+  /// digits.
   private static final long MOST_TIMEOUT_UNITS = 99_999_999;
 
-  /// Each change of a user or role can outdate a JWT, so one new login may not be enough.
+  /// The maximum number of new logins for one call. Each change of a user or role can outdate a
+  /// JWT, so one new login may not be enough.
   private static final int MAX_LOGINS = 5;
 
   private static final CallError OUTDATED =
@@ -74,15 +76,17 @@ public final class Call<Q, A> {
   private final Map<String, String> metadata = new LinkedHashMap<>();
   private final Promise<A> result = new Promise<>();
 
-  /// One for each endpoint that was tried.
+  /// The state of this call's attempts, with one entry for each endpoint that was tried.
   private final List<Target> targets = new ArrayList<>(1);
 
-  /// The groups whose cancellations come before this call.
+  /// The groups whose pending [Cancellations] of failed writes must finish before this call is
+  /// sent.
   private List<String> followsCancellationsIn;
 
   private int first;
 
-  /// The longest wait for a silent node before the next one is tried, and the longest pause.
+  /// The longest wait for a silent node before the next node is tried. It is also the longest pause
+  /// between attempts.
   private long patience;
 
   private long waitAtNode;
@@ -110,6 +114,8 @@ public final class Call<Q, A> {
 
   private @Nullable CallError unreachable;
 
+  /// Creates a call, which sends nothing until it is started.
+  ///
   /// @param request supplies the request anew for each attempt
   public Call(Task task, Kind kind, MethodDescriptor<Q, A> method, Supplier<Q> request) {
     this.task = task;
@@ -144,13 +150,13 @@ public final class Call<Q, A> {
     return this;
   }
 
-  /// The call waits for the [Cancellations] of these groups, and of no others.
+  /// Makes the call wait for the [Cancellations] of these groups, and of no other groups.
   Call<Q, A> afterCancellationsIn(List<String> groups) {
     followsCancellationsIn = groups;
     return this;
   }
 
-  /// Tries all endpoints within this time, even if they are silent.
+  /// Makes the call try all endpoints within this time, even if they are silent.
   Call<Q, A> tryingAllWithin(long nanos) {
     patience = Math.max(Loop.MILLISECOND, Math.min(patience, nanos / endpoints.count(task.view())));
     return this;
@@ -174,12 +180,16 @@ public final class Call<Q, A> {
     return this;
   }
 
+  /// Sets the listener for retries.
+  ///
   /// @param listener receives each failure after which the call continues
   Call<Q, A> onRetry(Consumer<CallError> listener) {
     onRetry = listener;
     return this;
   }
 
+  /// Lets the call treat certain first responses as failures.
+  ///
   /// @param reader extracts the failure from a first response that is really a refusal
   Call<Q, A> refusedBy(Function<A, Optional<CallError>> reader) {
     refusalIn = reader;
@@ -225,7 +235,7 @@ public final class Call<Q, A> {
     }
   }
 
-  /// The attempt that was answered. The responses of a stream follow there.
+  /// Returns the attempt that was answered. Further responses of a stream are read from it.
   public Exchange<Q, A> exchange() {
     return Objects.requireNonNull(answered);
   }
@@ -246,7 +256,8 @@ public final class Call<Q, A> {
     return isSettled;
   }
 
-  /// Does what is due, and sets the timer for the next step.
+  /// Advances the call: handles the timeouts that have passed, starts the next attempt if it is
+  /// due, and sets the timer for the next step.
   private void advance() {
     timer.cancel();
     if (result.hasEnded()) {
@@ -315,7 +326,8 @@ public final class Call<Q, A> {
     }
   }
 
-  /// The next endpoint without an attempt. It may have been added since the call began.
+  /// Returns the next endpoint that this call has not tried yet. That endpoint may have been added
+  /// since the call began.
   private int untried() {
     int replica = isLogin ? Endpoints.NONE : route.find(task.view(), this::isUntried);
     return replica != Endpoints.NONE
@@ -389,18 +401,19 @@ public final class Call<Q, A> {
     targets.forEach(Target::abandon);
   }
 
-  /// The attempts at one endpoint, one at a time.
+  /// The attempts of a call at one endpoint. Only one of them runs at a time.
   private final class Target {
     private final int index;
 
-    /// The wait for a connection, or for the login.
+    /// The pending wait for a connection or for the login; null if the attempt waits for neither.
     private @Nullable Promise<?> connecting;
 
     private @Nullable Exchange<Q, A> exchange;
     private int failures;
     private boolean hasTimeToRetry = true;
 
-    /// The end of the running attempt, or the earliest start of the next one.
+    /// The deadline of the running attempt or, between attempts, the earliest start of the next
+    /// one.
     private long due;
 
     /// What the last finished attempt has shown about the endpoint.
@@ -428,8 +441,9 @@ public final class Call<Q, A> {
           .with(exchange == null ? Effect.NONE : Effect.UNKNOWN);
     }
 
-    /// What is known about this endpoint, for the diagnosis. What the node has reported itself
-    /// counts until it reports something else, or cannot be connected to.
+    /// Returns what is known about this endpoint, for the diagnosis of a failed call. A state that
+    /// the node has reported itself remains valid until the node reports another one, or cannot be
+    /// connected to.
     Finding finding() {
       boolean isOverdue = isRunning() && !awaitsLogin && loop.nanos() - waitsSince >= patience / 2;
       if (isOverdue && exchange == null) {
@@ -485,7 +499,8 @@ public final class Call<Q, A> {
               send(connection);
             } else {
               awaitsLogin = true;
-              // The connection may break during the login.
+              // After the login, the attempt connects again, because the connection may have broken
+              // meanwhile.
               await(login.renew(index, task.view().timeout()), done -> connect());
             }
           });
@@ -505,7 +520,7 @@ public final class Call<Q, A> {
     private void send(Transport.Connection connection) {
       connecting = null;
       if (!kind.mayOverlap) {
-        targets.forEach(Target::abandon); // those that are still connecting
+        targets.forEach(Target::abandon); // abandons the attempts that are still connecting
       }
       sent++;
       due += waitAtNode;
@@ -623,8 +638,8 @@ public final class Call<Q, A> {
       }
     }
 
-    /// Proxies retire a connection after a number of calls. That is no failure of the endpoint, so
-    /// the attempt continues, within its time.
+    /// Repeats the attempt on a new connection, within the attempt's original time limit. Proxies
+    /// retire a connection after a number of calls, and that is not a failure of the endpoint.
     private void repeatOnNewConnection() {
       sent--;
       due -= waitAtNode;
@@ -634,14 +649,17 @@ public final class Call<Q, A> {
     }
 
     /// Whether the call may log in once more. There is no limit while a call waits at a node,
-    /// because the node refuses it whenever its token ends, which may happen any number of times.
+    /// because the node refuses it whenever its token becomes invalid, which may happen any number
+    /// of times.
     private boolean mayLogInAgain() {
       return loop.nanos() - startedAt < waitAtNode || logins++ < MAX_LOGINS;
     }
 
     private void repeatAfterLogin() {
       if (waitAtNode == 0) {
-        sent--; // it was refused on arrival, but a call that waits can be refused after its effect
+        // the request was refused on arrival; only a call that waits can be refused after its
+        // effect
+        sent--;
       }
       abandon();
       begin(loop.nanos());

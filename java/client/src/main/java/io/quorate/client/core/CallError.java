@@ -7,18 +7,18 @@ import io.quorate.api.errors.Failure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Why a call failed, and what follows from that.
+/// Why a call failed, whether it took effect, and whether it may be retried.
 ///
-/// @param reason null if the error is none that a program has to recognize
+/// @param reason the named error; null if the error is not one that a program has to recognize
 /// @param isTransient whether another node or a later attempt may succeed
 /// @param diagnosis what the attempts at all endpoints say about the cause; may be empty
 public record CallError(
     Status status, @Nullable Failure reason, Effect effect, boolean isTransient, String diagnosis) {
-  /// What a failed write has done.
+  /// Whether a failed write has taken effect.
   public enum Effect {
     NONE,
     UNKNOWN,
-    /// It took effect, but its result is lost.
+    /// The write took effect, but its result is lost.
     APPLIED
   }
 
@@ -33,10 +33,11 @@ public record CallError(
           null,
           Consequence.APPLIED);
 
-  /// The errors of etcd's packages for passwords and tokens. They have the code `UNKNOWN`.
+  /// The prefixes of the error messages from etcd's packages for passwords and tokens. These errors
+  /// are refusals, although they have the code `UNKNOWN`.
   private static final List<String> REFUSALS_OF_ETCD = List.of("auth: ", "bcrypt: ");
 
-  /// Classifies a failure that has no name.
+  /// Classifies a failure for which the node has sent no error name.
   public static CallError of(Status status) {
     return of(status, null);
   }
@@ -65,12 +66,13 @@ public record CallError(
     };
   }
 
-  /// A final failure without effect.
+  /// Returns an error for a request that had no effect and must not be retried.
   public static CallError refused(Status code, String text) {
     return of(code.withDescription(text), null, Consequence.REFUSED);
   }
 
-  /// A node has cancelled a watch. In etcd's API, that response has only a text, and no name.
+  /// Classifies the error with which a node has cancelled a watch. In etcd's API, that response has
+  /// only a text, and no error name.
   static CallError ofCancelledWatch(Status code, String text) {
     var reason = Failure.of(null, text);
     boolean isBusy = reason == Failure.TOO_MANY_WATCHES || reason == Failure.TOO_MANY_REQUESTS;
@@ -80,7 +82,7 @@ public record CallError(
         isBusy ? Consequence.REFUSED_FOR_NOW : Consequence.REFUSED);
   }
 
-  /// A transient failure without effect.
+  /// Returns an error for a request that had no effect and may succeed if it is retried.
   public static CallError unavailable(Status status) {
     return unavailable(status, null);
   }

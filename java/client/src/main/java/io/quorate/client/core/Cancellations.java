@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /// The writes to one group that have failed with an unknown outcome, and that the client is still
-/// cancelling. Later writes and linearizable reads wait for that, so no failed write takes effect
-/// after them.
+/// cancelling. Later writes and linearizable reads wait until the cancellations have finished, so
+/// no failed write takes effect after them.
 final class Cancellations {
   private final Set<Promise<Done>> waiters = new LinkedHashSet<>();
   private int unfinished;

@@ -27,8 +27,8 @@ public final class ClientCore {
   /// The longest wait for the cluster when the client or its program ends.
   public static final long FAREWELL = 3 * Loop.SECOND;
 
-  /// How long an exit waits for locks to be released. Many programs release them right at the start
-  /// of their shutdown.
+  /// How long the client waits for locks to be released when the program exits. Many programs
+  /// release them right at the start of their shutdown.
   private static final long RELEASE_WAIT = 200 * Loop.MILLISECOND;
 
   private final Loop loop;
@@ -54,7 +54,7 @@ public final class ClientCore {
   private Promise<Done> firstList = Promise.done();
   private Consumer<TrustedLease> onLeftOver = lease -> {};
 
-  /// Connects on first use.
+  /// Creates the core of a client. It connects to a node only on first use.
   public ClientCore(Loop loop, Transport transport, List<String> addresses) {
     this.loop = loop;
     this.endpoints = new Endpoints(loop, transport, addresses);
@@ -123,7 +123,8 @@ public final class ClientCore {
     return known != null ? known : groups.computeIfAbsent(name, each -> new GroupState(this, each));
   }
 
-  /// Whether the client has not tried to connect yet, except for its first list of the members.
+  /// Whether the client has not tried to connect yet, except to fetch its first list of the
+  /// members.
   public boolean isUnused() {
     return endpoints.areUnused() || !firstList.hasEnded();
   }
@@ -186,9 +187,9 @@ public final class ClientCore {
     return farewell(TrustedLease::prepareExit);
   }
 
-  /// The last step of an exit. Revokes the unused leases, and reports each lease that has keys or
-  /// gets some later. Those leases must stay until the process has ended, because a job that holds
-  /// a lock may run until then.
+  /// Performs the last step of the program's exit. It revokes the unused leases, and reports to the
+  /// listener each lease that has keys or gets some later. Those leases must stay until the process
+  /// has ended, because a job that holds a lock may run until then.
   public Promise<Done> finishExit(Consumer<TrustedLease> listener) {
     return (leasesWithKeys().isEmpty() ? Promise.done() : begin(View.DEFAULT).sleep(RELEASE_WAIT))
         .then(done -> {
@@ -209,13 +210,13 @@ public final class ClientCore {
     return ready.ended();
   }
 
-  /// The first step of closing: holders hear that their locks are lost, and waits for locks fail.
-  /// The locks stay in the store, and other calls still work.
+  /// Performs the first step of closing the client: holders are notified that their locks are lost,
+  /// and waits for locks fail. The locks stay in the store, and other calls still work.
   public void dismissHolders() {
     holding.cancel(CallError.CLOSED);
   }
 
-  /// Revokes all leases, and then stops.
+  /// Revokes all leases, and then stops the client.
   public Promise<Done> close() {
     dismissHolders();
     var revocations = new ArrayList<Promise<?>>();

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reports whether the cluster serves a client, until its task is cancelled. A linearizable read
-/// decides, because a connection to a node without a quorum is of little use.
+/// Reports whether the cluster serves a client, until its task is cancelled. The test is a
+/// linearizable read, because a connection to a node without a quorum is of little use.
 public final class ConnectionMonitor {
   private static final long INTERVAL = Loop.SECOND;
   private static final long PATIENCE = 3 * Loop.SECOND;
@@ -25,7 +25,10 @@ public final class ConnectionMonitor {
     this.listener = listener;
   }
 
-  /// @param listener receives the first state and each change: a failure, or none
+  /// Starts to monitor the connection.
+  ///
+  /// @param listener receives the first state and each change: the failure while the cluster does
+  ///   not serve the client, and an empty value while it does
   public static void begin(Task task, Consumer<Optional<CallError>> listener) {
     new ConnectionMonitor(task.with(task.view().within(PATIENCE).retryingFor(0)), listener).probe();
   }
@@ -35,8 +38,8 @@ public final class ConnectionMonitor {
         .handle(done -> report(Optional.empty()), why -> report(Optional.of(why)));
   }
 
-  /// Makes the linearizable read. A user who may not read the probe's key lists the members
-  /// instead, which needs a quorum as well.
+  /// Makes the linearizable read that tests the connection. A user who may not read the probe's key
+  /// lists the members instead, which needs a quorum as well.
   private Promise<Done> read(Task attempt) {
     if (isKeyDenied) {
       var request = MemberListRequest.newBuilder().setLinearizable(true).build();

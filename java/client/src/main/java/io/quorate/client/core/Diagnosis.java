@@ -13,9 +13,9 @@ final class Diagnosis {
 
   /// What a call knows about one endpoint.
   enum Finding {
-    /// Nothing that explains a failure.
+    /// The call has found no fact about the endpoint that would explain a failure.
     NOTHING,
-    /// No connection came about.
+    /// No connection to the endpoint could be established.
     UNREACHABLE,
     /// The node has not answered the request.
     SILENT,
@@ -26,7 +26,7 @@ final class Diagnosis {
     /// The node has waited for a leader until its own time limit.
     WITHOUT_QUORUM;
 
-    /// Reads the error of a request that was sent.
+    /// Returns what the error of a request that was sent shows about its endpoint.
     static Finding in(CallError why) {
       var reason = why.reason();
       return reason == null
@@ -45,6 +45,8 @@ final class Diagnosis {
   private final int endpoints;
   private final List<Entry> entries = new ArrayList<>();
 
+  /// Creates a diagnosis without findings.
+  ///
   /// @param endpoints the number of endpoints that the call may use, tried or not
   Diagnosis(int endpoints) {
     this.endpoints = endpoints;
@@ -54,7 +56,8 @@ final class Diagnosis {
     entries.add(new Entry(address, finding));
   }
 
-  /// The cause in words; empty if the findings add nothing to the error.
+  /// Returns the cause of the failure in words, or an empty string if the findings add nothing to
+  /// the error.
   String text() {
     long unreachable = count(Finding.UNREACHABLE);
     long silent = count(Finding.SILENT);
@@ -85,7 +88,7 @@ final class Diagnosis {
     return entries.stream().filter(each -> each.finding == finding).count();
   }
 
-  /// The address of the first endpoint with a finding.
+  /// The address of the first endpoint with the given finding.
   private Optional<String> firstWith(Finding finding) {
     return entries.stream().filter(each -> each.finding == finding).findFirst().map(Entry::address);
   }

@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// The connection to one address. It connects on demand, so a node that has returned is reached at
 /// once.
 final class Endpoint {
-  /// Protects a node from a program that repeats failed calls without a pause.
+  /// The shortest time between two attempts to connect. It protects a node from a program that
+  /// repeats failed calls without a pause.
   private static final long MIN_DIAL_INTERVAL = 20 * Loop.MILLISECOND;
 
-  /// TCP repeats a lost handshake ever more rarely, so a new attempt begins after this time.
+  /// The time after which a new attempt to connect begins, although an earlier one is still
+  /// pending. TCP itself retransmits a lost handshake at ever longer intervals.
   private static final long REDIAL_INTERVAL = Loop.SECOND;
 
   /// A node counts as silent only after this time, or after a multiple of its usual answer time if
@@ -59,7 +61,7 @@ final class Endpoint {
     return url;
   }
 
-  /// Whether it has failed or was silent, and has answered no call since.
+  /// Whether the endpoint has failed or was silent, and has answered no call since.
   boolean isInDoubt() {
     return isInDoubt;
   }
@@ -78,7 +80,7 @@ final class Endpoint {
     usualNanos = usualNanos == 0 ? nanos : usualNanos + (nanos - usualNanos) / 8;
   }
 
-  /// The connection has delivered something, for any call.
+  /// Records that the connection has just delivered something, for any call.
   void onHeard() {
     heardAt = loop.nanos();
   }
@@ -171,7 +173,8 @@ final class Endpoint {
     return taken;
   }
 
-  /// Closes the connection, and lets the calls that wait for one move on.
+  /// Closes the connection of an endpoint that is no longer a member's address, and lets the calls
+  /// that wait for a connection move on to other endpoints.
   void drop() {
     close();
     var why = Status.UNAVAILABLE.withDescription(address + " is no longer the address of a member");

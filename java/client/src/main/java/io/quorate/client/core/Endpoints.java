@@ -6,7 +6,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/// The endpoints of a client, and the one that calls try first if their [Route] has none.
+/// The endpoints of a client, and the preferred one among them, which calls try first if their
+/// [Route] offers no endpoint.
 ///
 /// An endpoint never changes its index. A dropped endpoint is called only by a view that names it.
 /// At least one endpoint is always in use.
@@ -75,7 +76,8 @@ final class Endpoints {
     preferred = find(View.DEFAULT, index, any -> true);
   }
 
-  /// Prefers an endpoint because it is nearer. Each [Route] then begins again from there.
+  /// Makes an endpoint the preferred one because it is nearer. Each [Route] then chooses its
+  /// endpoint anew, starting from that one.
   void moveTo(int index) {
     prefer(index);
     moves++;
@@ -86,7 +88,7 @@ final class Endpoints {
     return moves;
   }
 
-  /// Lets the next calls begin with another endpoint, because this one may be cut off.
+  /// Lets the next calls begin with another endpoint, because the given one may be cut off.
   void avoid(int index) {
     all.get(index).doubt();
     if (preferred == index) {
@@ -95,12 +97,14 @@ final class Endpoints {
     onFailure.run();
   }
 
+  /// Sets the listener for failures of endpoints.
+  ///
   /// @param listener runs whenever an endpoint is avoided; it must not begin a call itself
   void onFailure(Runnable listener) {
     onFailure = listener;
   }
 
-  /// Uses exactly these addresses from now on. Calls that were sent to others continue.
+  /// Uses exactly these addresses from now on. Calls that were sent to other addresses continue.
   void use(Collection<String> addresses) {
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("a client needs at least one endpoint");

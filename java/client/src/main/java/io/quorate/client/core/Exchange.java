@@ -137,10 +137,11 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
         group.route().onForwarded(endpoint, header.getReplicaUrlsList());
       }
     }
-    if (status == null) { // a new history may have ended this call
+    if (status == null) {
+      // checked again, because the header may have ended the group's history, and with it this call
       var shown = Optional.of(namespace == null ? response : namespace.removeFrom(response));
       if (isUnary) {
-        unaryResponse = shown; // its metadata follow
+        unaryResponse = shown; // kept until the response's metadata have arrived
       } else {
         next.complete(shown);
       }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The client's state for one group, shared by all its views.
 public final class GroupState {
-  /// A cheap read. Only its header matters.
+  /// A cheap read request, which is sent only to get the header of its response.
   static final RangeRequest PROBE =
       RangeRequest.newBuilder()
           .setKey(ByteString.copyFromUtf8("quorate/probe"))
@@ -94,9 +94,10 @@ public final class GroupState {
         .get(task);
   }
 
-  /// Learns from the header of a response.
+  /// Updates the group's known number, revision, era and local-read delay from the header of a
+  /// response.
   ///
-  /// @return false if it comes from an earlier group of the same name
+  /// @return false if the response comes from an earlier group of the same name
   boolean observe(ResponseHeader header) {
     core.onHeader(header);
     if (header.getGroup() < number) {
@@ -123,17 +124,20 @@ public final class GroupState {
     return header.getRaftTerm() >>> Integer.SIZE;
   }
 
-  /// The same as [#verifyHistory(Task)] in the background.
+  /// Runs [#verifyHistory(Task)] as a background task.
   void verifyHistory() {
     verifyHistory(core.begin(view));
   }
 
-  /// Ends the history if the group is behind the revision, era or number that the client has seen.
-  /// This detects replaced data in the cases that [ClusterIdentity] misses.
+  /// Checks whether the group's revision, era or number is lower than what the client has seen, and
+  /// ends the current [History] if so. This detects replaced data in the cases that
+  /// [ClusterIdentity] misses.
   void verifyHistory(Task task) {
     verifyHistory(task, ByteString.EMPTY);
   }
 
+  /// Checks whether the group's data were replaced, and ends the current [History] if so.
+  ///
   /// @param readable the key to read if the user may not read the key of the probe; empty for none
   void verifyHistory(Task task, ByteString readable) {
     var checked = history;
@@ -165,8 +169,8 @@ public final class GroupState {
     return task.call(Call.Kind.READ, KVGrpc.getRangeMethod(), request).acceptingOutdated().start();
   }
 
-  /// Ends the history, because a linearizable read has shown an older state than the client had
-  /// seen.
+  /// Ends the current [History] of the group, because a linearizable read has shown an older state
+  /// than the client had seen.
   void onRevisionFallen(long revision, long seen) {
     endHistory(
         "the data were replaced: the newest revision is %s, but was %s before"

@@ -23,7 +23,8 @@ public final class KeyValueCalls {
   /// revision that belongs to data which have been replaced.
   private static final long SUSPICIOUS_WAIT = 500 * Loop.MILLISECOND;
 
-  /// Encoding a deeper transaction could overflow the stack of the loop.
+  /// The maximum nesting depth of a transaction. Encoding a deeper one could overflow the stack of
+  /// the event loop's thread.
   private static final int MAX_DEPTH = 128;
 
   private KeyValueCalls() {}

@@ -31,7 +31,7 @@ final class Login {
 
   private final ClientCore core;
 
-  /// Null if the client has no user.
+  /// The user's name and password for a login; null if the client has no user.
   private @Nullable AuthenticateRequest credentials;
 
   private Pass pass = Pass.NONE;
@@ -42,6 +42,8 @@ final class Login {
     this.core = core;
   }
 
+  /// Sets the credentials for all further calls.
+  ///
   /// @param password the password; if the user is empty, a token, which the client cannot renew
   void use(String user, String password) {
     if (user.isEmpty()) {
@@ -56,7 +58,7 @@ final class Login {
     return pass;
   }
 
-  /// Whether a call has to [#renew] the pass before it is sent.
+  /// Whether a call has to log in with [#renew] before it is sent.
   boolean isDue() {
     return isDue;
   }
@@ -65,11 +67,12 @@ final class Login {
     return !attempt.hasEnded();
   }
 
-  /// Whether a new login may cure a failure. If so, the pass is not used again.
+  /// Whether a new login may cure a failure. If so, the refused [Pass] is not used again.
   ///
   /// @param sent the pass of the call that failed
   boolean recovers(Pass sent, CallError why) {
-    // Without a token, a node takes the name in the client's certificate as the user.
+    // A denied permission may also call for a login: without a token, a node takes the name in the
+    // client's certificate as the user.
     boolean isRefused =
         REFUSALS.contains(why.reason())
             || (sent.token.isEmpty() && why.is(Status.Code.PERMISSION_DENIED));
@@ -81,7 +84,7 @@ final class Login {
   }
 
   /// Logs in, or joins the login that is under way. A caller that stops waiting fails the promise,
-  /// and the login continues for the others.
+  /// and the login continues for the other callers.
   ///
   /// @param endpoint the index of a node that is known to be up
   Promise<Done> renew(int endpoint, long timeout) {

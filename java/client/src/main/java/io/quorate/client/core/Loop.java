@@ -5,7 +5,8 @@ public interface Loop {
   long MILLISECOND = 1_000_000;
   long SECOND = 1_000 * MILLISECOND;
 
-  /// A time that never comes, or a duration that never ends. A sum of a few does not overflow.
+  /// A time that never comes, or a duration that never ends. The value is small enough that adding
+  /// a few of them does not overflow.
   long FOREVER = Long.MAX_VALUE / 8;
 
   /// A scheduled action.
@@ -15,16 +16,16 @@ public interface Loop {
     void cancel();
   }
 
-  /// The monotonic clock. It starts near 0.
+  /// Returns the time of the monotonic clock in nanoseconds. The clock starts near 0.
   long nanos();
 
-  /// The wall clock.
+  /// Returns the time of the wall clock in milliseconds.
   long wallMillis();
 
-  /// Runs an action on the loop, never within this call.
+  /// Runs an action on the loop after a delay. The action never runs within this call.
   Timer after(long nanos, Runnable action);
 
-  /// A number from 0 (inclusive) to `bound` (exclusive).
+  /// Returns a random number from 0 (inclusive) to `bound` (exclusive).
   long random(long bound);
 
   /// Runs an action at a time of the monotonic clock.

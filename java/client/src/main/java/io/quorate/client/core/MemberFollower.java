@@ -11,14 +11,14 @@ import java.util.function.Function;
 /// Keeps a client's endpoints in step with the voting members, until the client stops. It lists the
 /// members periodically, and soon after an endpoint has failed.
 ///
-/// Only a linearizable list drops endpoints, because a node that is cut off may list members that
-/// have left. The list of such a node is still used to add addresses, because one of them may lead
-/// to a node with a quorum.
+/// Only a linearizable member list causes endpoints to be dropped, because a node that is cut off
+/// may list members that have left. The list of such a node is still used to add addresses, because
+/// one of them may lead to a node with a quorum.
 ///
 /// An address that the program has configured is never dropped, unless a member has once advertised
 /// it. It may be the address of a load balancer, or the only one that the client can reach.
 final class MemberFollower {
-  /// The shortest time between two lists that failures cause.
+  /// The shortest time between two listings of the members when endpoints keep failing.
   private static final long MIN_PAUSE = Loop.SECOND;
 
   private static final long PATIENCE = 3 * Loop.SECOND;
@@ -35,7 +35,7 @@ final class MemberFollower {
   private long lastStart;
   private boolean isListing;
 
-  /// Whether an endpoint has failed since the last list began.
+  /// Whether an endpoint has failed since the last listing of the members began.
   private boolean hasFailure;
 
   MemberFollower(ClientCore core, long interval, Function<String, Optional<String>> addressOfUrl) {
@@ -46,6 +46,8 @@ final class MemberFollower {
     this.unadvertised = new LinkedHashSet<>(endpoints.addresses());
   }
 
+  /// Starts to follow the members.
+  ///
   /// @return a promise that ends when the first listing of the members has ended
   Promise<Done> begin() {
     endpoints.onFailure(this::onFailure);
@@ -84,7 +86,8 @@ final class MemberFollower {
     return task.restarted().read(ClusterGrpc.getMemberListMethod(), request).map(this::addresses);
   }
 
-  /// Leaves out learners, because they refuse most calls.
+  /// Returns the client addresses of the listed members. Learners are left out, because they refuse
+  /// most calls.
   private Set<String> addresses(MemberListResponse response) {
     Set<String> addresses = new LinkedHashSet<>();
     for (var member : response.getMembersList()) {

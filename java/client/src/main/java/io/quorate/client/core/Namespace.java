@@ -25,13 +25,15 @@ import io.quorate.api.quorate.ReserveRequest;
 
 /// Adds a prefix to all keys in requests, and removes it from those in responses.
 public final class Namespace {
-  /// The end of a range without an upper limit.
+  /// The range end with which etcd marks a range that has no upper limit.
   private static final ByteString NO_LIMIT = ByteString.copyFrom(new byte[1]);
 
   private final ByteString prefix;
   private final ByteString end;
 
-  /// @param prefix not empty
+  /// Creates the namespace of a key prefix.
+  ///
+  /// @param prefix the prefix, which must not be empty
   /// @param end the end of the range of keys with this prefix
   public Namespace(ByteString prefix, ByteString end) {
     this.prefix = prefix;
@@ -59,7 +61,8 @@ public final class Namespace {
     return prefix.concat(key);
   }
 
-  /// An empty key stays empty, so that the server refuses it as it does without a namespace.
+  /// Adds the namespace's prefix to a key. An empty key stays empty, so that the server refuses it
+  /// as it does without a namespace.
   private ByteString key(ByteString key) {
     return key.isEmpty() ? key : outside(key);
   }
@@ -254,7 +257,8 @@ public final class Namespace {
     return changed.build();
   }
 
-  /// A lease may also have keys outside of the namespace.
+  /// Removes the prefix from the keys of a lease, and hides the keys that the lease has outside of
+  /// the namespace.
   private LeaseTimeToLiveResponse lease(LeaseTimeToLiveResponse lease) {
     var changed = lease.toBuilder().clearKeys();
     lease.getKeysList().stream()

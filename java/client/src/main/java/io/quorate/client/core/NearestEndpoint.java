@@ -8,13 +8,15 @@ import java.util.TreeMap;
 
 /// Moves a client to the nearest of its endpoints, also back to one that has failed and returned.
 ///
-/// It measures them only while the client makes calls and none of those is fast. So a client next
-/// to its node, and one that is idle, make no additional call.
+/// The round trips to the endpoints are measured only while the client makes calls and none of
+/// those calls is fast. So a client that is next to its node, or is idle, makes no additional
+/// calls.
 final class NearestEndpoint {
   /// A call that takes at most this long proves that no other endpoint is much nearer.
   private static final long FAST = 15 * Loop.MILLISECOND;
 
-  /// The time until the next measurement: short at first and after a failure, otherwise long.
+  /// The times until the round trips to the endpoints are measured again: a short one at first and
+  /// after a failure, and a long one otherwise.
   private static final long SOON = 5 * Loop.SECOND;
 
   private static final long LATER = 120 * Loop.SECOND;
@@ -36,7 +38,8 @@ final class NearestEndpoint {
     this.endpoints = endpoints;
   }
 
-  /// A call that was free to choose its endpoint has been answered.
+  /// Records the answer to a call that was free to choose its endpoint, and measures the endpoints
+  /// if that is due.
   ///
   /// @param hasMovedOn whether the call failed at another endpoint first
   void onAnswer(long tookNanos, boolean hasMovedOn) {
@@ -86,8 +89,8 @@ final class NearestEndpoint {
         });
   }
 
-  /// Lists the members, as a probe that any user may send. If it is linearizable, a node without a
-  /// quorum fails it.
+  /// Lists the members at one endpoint, as a probe that any user may send. A linearizable probe
+  /// fails at a node without a quorum.
   private Promise<?> listMembers(int index, boolean isLinearizable) {
     var request = MemberListRequest.newBuilder().setLinearizable(isLinearizable).build();
     return core.begin(View.DEFAULT.only(index).within(PROBE_TIMEOUT))

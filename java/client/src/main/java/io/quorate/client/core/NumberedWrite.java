@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 /// taken effect. If no node answers that in time, the outcome is unknown, and the write joins the
 /// [Cancellations] of its groups.
 public final class NumberedWrite {
-  /// A quarter of a write's time is kept for settling it, but no more than this.
+  /// The longest time that is reserved for settling a write, which means cancelling it unless it
+  /// has taken effect. Up to this limit, a quarter of the write's time is reserved.
   private static final long MAX_SETTLING = 2 * Loop.SECOND;
 
   private static final Promise<Done> FINISHED = Promise.done();
@@ -29,7 +30,7 @@ public final class NumberedWrite {
   /// What a caller needs of an answer. A repeated answer above 4 KiB is cut to its summary.
   public enum Needs {
     WHOLE_ANSWER,
-    /// The revision, and whether a transaction succeeded.
+    /// The caller needs only the revision, and whether a transaction succeeded.
     SUMMARY
   }
 
@@ -37,7 +38,7 @@ public final class NumberedWrite {
   private final Session session;
   private final long number;
 
-  /// Ends when the write can no longer take effect.
+  /// A promise that ends when the write can no longer take effect.
   private Promise<?> cancellation = FINISHED;
 
   /// Whether the write was never tried, because its session could not be used any more.
@@ -49,8 +50,8 @@ public final class NumberedWrite {
     this.number = session.takeNumber();
   }
 
-  /// Takes the next sequence number of a session for a write. The caller must [#end] the write.
-  /// Empty if the server has no sessions.
+  /// Takes the next sequence number of a session for a write. The caller must [#end] the write. The
+  /// result is empty if the server has no sessions.
   public static Promise<Optional<NumberedWrite>> begin(Task task) {
     var core = task.core();
     if (!core.mayHave(ClientCore.Service.SESSIONS)) {
@@ -65,7 +66,8 @@ public final class NumberedWrite {
                     : Promise.failed(why));
   }
 
-  /// Makes a write take effect once. Without sessions, it is not repeated.
+  /// Sends a write so that it takes effect once. If the server has no sessions, the write is not
+  /// repeated.
   public static <Q, A> Promise<A> once(
       Task task, MethodDescriptor<Q, A> method, Q request, Needs needs) {
     return once(task, method, request, needs, why -> false, true);
@@ -85,6 +87,8 @@ public final class NumberedWrite {
         || why.reason() == Failure.WRITE_IN_TREE;
   }
 
+  /// Sends a write with a sequence number of a session, so that it takes effect once.
+  ///
   /// @param allowsPlainWrite decides whether a failure to open a session permits a plain write
   private static <Q, A> Promise<A> once(
       Task task,
@@ -110,13 +114,13 @@ public final class NumberedWrite {
             why -> allowsPlainWrite.test(why) ? task.write(method, request) : Promise.failed(why));
   }
 
-  /// The ID of the transaction across groups that is committed with this number: the numbers of
-  /// group, session and write.
+  /// Returns the ID of the transaction across groups that this write commits. The ID consists of
+  /// the numbers of the group, the session and the write.
   public String transactionId() {
     return session.id().substring(session.id().indexOf('-') + 1) + "-" + Long.toHexString(number);
   }
 
-  /// A call that carries this number.
+  /// Returns a call that carries this write's session and sequence number.
   public <Q, A> Call<Q, A> call(Task task, MethodDescriptor<Q, A> method, Q request) {
     return task.call(Call.Kind.IDEMPOTENT_WRITE, method, request)
         .with(Headers.SESSION, session.id() + "/" + number + "/" + session.acknowledged());
@@ -190,7 +194,8 @@ public final class NumberedWrite {
         .recover(why -> Promise.failed(why.with(Effect.APPLIED)));
   }
 
-  /// Cancels the write, unless it has taken effect.
+  /// Returns the call that settles this write: it cancels the write, unless the write has taken
+  /// effect.
   private Call<SettleRequest, SettleResponse> settling(Task task) {
     var request =
         SettleRequest.newBuilder()
@@ -202,7 +207,7 @@ public final class NumberedWrite {
         .afterCancellationsIn(List.of());
   }
 
-  /// Continues to settle the write until a node answers.
+  /// Keeps trying in the background to cancel the write, until a node answers.
   private void cancelInBackground(Task task, List<String> groups, CallError why) {
     var concerned = groups.stream().map(name -> task.core().group(name).cancellations()).toList();
     Consumer<CallError> onObstacle = failure -> concerned.forEach(each -> each.onObstacle(failure));
@@ -213,7 +218,7 @@ public final class NumberedWrite {
     concerned.forEach(each -> each.add(cancellation));
   }
 
-  /// Tells the store that no answer is needed any more.
+  /// Ends the write, and so tells the store that its answer is no longer needed.
   public void end() {
     cancellation.whenEnded(() -> {
       session.end(number);

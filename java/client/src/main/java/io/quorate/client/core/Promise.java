@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A result that comes later, on the loop. The first outcome counts.
+/// A result that comes later, on the loop. Only the first completion or failure counts.
 ///
-/// Callbacks run within the call that completes the promise. So a loop must not be written as a
-/// chain of [#then], which would grow with each round.
+/// Callbacks run within the call that completes the promise. Repeated work must therefore not be
+/// written as a chain of [#then], because the chain would grow with each iteration.
 public final class Promise<T> {
   private final List<Runnable> callbacks = new ArrayList<>(2);
   private @Nullable T value;
@@ -33,7 +33,7 @@ public final class Promise<T> {
     return promise;
   }
 
-  /// Completes when all have completed or failed.
+  /// Returns a promise that completes when all given promises have completed or failed.
   static Promise<Done> allEnded(List<? extends Promise<?>> promises) {
     var all = new Promise<Done>();
     var open = new LinkedHashSet<Promise<?>>(promises);
@@ -102,7 +102,7 @@ public final class Promise<T> {
     return then(step, Promise::failed);
   }
 
-  /// Continues with one of two steps.
+  /// Continues with `step` if this promise completes, and with `otherwise` if it fails.
   public <U> Promise<U> then(
       Function<T, Promise<U>> step, Function<CallError, Promise<U>> otherwise) {
     var next = new Promise<U>();
@@ -115,7 +115,7 @@ public final class Promise<T> {
     return then(Promise::of, step);
   }
 
-  /// Completes when this has completed or failed.
+  /// Returns a promise that completes when this one has completed or failed.
   public Promise<Done> ended() {
     return then(result -> done(), why -> done());
   }

@@ -18,7 +18,7 @@ public final class RangeCopy {
     return Optional.ofNullable(keys.get(key));
   }
 
-  /// In the order of the keys.
+  /// Returns all keys of the copy with their values, in key order.
   public synchronized List<KeyValue> all() {
     return new ArrayList<>(keys.values());
   }
@@ -37,6 +37,8 @@ public final class RangeCopy {
     revision = Math.max(revision, reached);
   }
 
+  /// Applies the events of a watch to the copy.
+  ///
   /// @param events all events of one or more revisions
   /// @return the same events, each with the previous state of its key
   synchronized List<Event> apply(List<Event> events) {
@@ -53,6 +55,8 @@ public final class RangeCopy {
     return changes;
   }
 
+  /// Replaces the content of the copy by the result of a new load.
+  ///
   /// @return the differences: first the deletions, and then the puts
   synchronized List<Event> replace(RangeLoad.Result loaded) {
     var changes = new ArrayList<Event>();

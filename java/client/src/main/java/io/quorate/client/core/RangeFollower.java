@@ -20,22 +20,22 @@ public final class RangeFollower {
 
   /// Receives the events of a follower.
   public interface Listener {
-    /// The copy has changed.
+    /// Called after the copy of the range has changed.
     ///
-    /// @return completes when the listener can take further changes
+    /// @return a promise that completes when the listener can take further changes
     Promise<Done> onChanges(List<Event> changes);
 
-    /// The result of [#isCurrent] has changed.
+    /// Called when the result of [#isCurrent] has changed.
     void onCurrent(boolean isCurrent);
 
-    /// Loading or watching the range has failed. Only the first of consecutive failures is
-    /// reported, and the follower keeps trying.
+    /// Called when loading or watching the range has failed. Only the first of consecutive failures
+    /// is reported, and the follower keeps trying.
     void onFailure(CallError why);
   }
 
   private static final long RELOAD_PAUSE = Loop.SECOND / 2;
 
-  /// A node that lags is asked for its progress again after this time.
+  /// The time after which a node that lags is asked again for the progress of the watch.
   private static final long PROGRESS_PAUSE = 10 * Loop.MILLISECOND;
 
   private static final int CHECKS_PER_MAX_AGE = 4;
@@ -62,10 +62,11 @@ public final class RangeFollower {
   /// The revision that each call of [#sync] waits for.
   private final Map<Promise<Done>, Long> awaited = new LinkedHashMap<>();
 
-  /// The copy has all writes that were completed before this time.
+  /// The latest time for which the copy is confirmed: it has all writes that were completed before
+  /// that time.
   private volatile @Nullable Instants confirmed;
 
-  /// The history that the copy is from; null before the first load.
+  /// The [History] of the group from which the copy was loaded; null before the first load.
   private @Nullable History source;
 
   private @Nullable ResumingWatch watch;
@@ -91,8 +92,8 @@ public final class RangeFollower {
     return new RangeFollower(task, range, maxAge, false, listener).start();
   }
 
-  /// Begins a follower that repeats its first load like any later one. Its copy is empty until a
-  /// load succeeds.
+  /// Begins a follower that retries its first load after a failure, as it does with any later load.
+  /// Its copy is empty until a load succeeds.
   public static RangeFollower beginRetrying(
       Task task, RangeRequest range, long maxAge, Listener listener) {
     return new RangeFollower(task, range, maxAge, true, listener).start();
@@ -129,7 +130,7 @@ public final class RangeFollower {
     var sent = Instants.now(task.core().loop());
     var history = task.group().history();
     long known = isOfThisHistory() ? copy.revision() : 0;
-    // The probe reads a key of the range, because the user may have no right to read others.
+    // The probe reads a key of the range, because the user may have no right to read other keys.
     var probe = RangeRequest.newBuilder().setKey(range.getKey()).setCountOnly(true).build();
     return task.read(KVGrpc.getRangeMethod(), probe)
         .then(response -> {
@@ -210,7 +211,7 @@ public final class RangeFollower {
     loaded.fail(why);
   }
 
-  /// One load, and the watch that follows it.
+  /// One load of the range, and the watch that follows that load.
   private final class Round implements ResumingWatch.Listener {
     private final Task round = life.child();
     private boolean isOver;
@@ -299,8 +300,8 @@ public final class RangeFollower {
     }
   }
 
-  /// Forgets the awaited revisions, because those of an ended history mean nothing. The next load
-  /// satisfies all waiters.
+  /// Forgets the revisions that calls of [#sync] wait for, because the revisions of an ended
+  /// [History] mean nothing. The next load satisfies all waiters.
   private void onHistoryEnd() {
     confirmed = null;
     awaited.replaceAll((promise, revision) -> 0L);

@@ -30,15 +30,15 @@ final class RangeLoad {
     this.page = range.toBuilder().setLimit(FIRST_PAGE_KEYS);
   }
 
-  /// The first page is linearizable. The result fails with `OUT_OF_RANGE` if its revision is
-  /// compacted before the last page.
+  /// Starts to load a range. The first page is read linearizably. The load fails with
+  /// `OUT_OF_RANGE` if the revision of that page is compacted before the last page is read.
   static Promise<Result> begin(Task task, RangeRequest range) {
     var load = new RangeLoad(task, range);
     load.readPage();
     return load.result;
   }
 
-  /// An empty map in the store's order.
+  /// Returns an empty map that sorts its keys as the store does.
   static NavigableMap<ByteString, KeyValue> noKeys() {
     return new TreeMap<>(ByteString.unsignedLexicographicalComparator());
   }
@@ -66,7 +66,8 @@ final class RangeLoad {
 
   private void onFailure(CallError why) {
     if (why.is(Status.Code.RESOURCE_EXHAUSTED) && page.getLimit() > 1) {
-      page.setLimit(Math.max(1, page.getLimit() / 10)); // the values have become larger
+      // retries with fewer keys per page, because the values have become larger
+      page.setLimit(Math.max(1, page.getLimit() / 10));
       readPage();
     } else {
       result.fail(why);

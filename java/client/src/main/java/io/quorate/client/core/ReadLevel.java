@@ -20,6 +20,8 @@ public record ReadLevel(String name, long minRevision, long maxStalenessMillis) 
     return name.equals(SEQUENTIAL.name);
   }
 
+  /// Adds the headers for this consistency level to the metadata of a request.
+  ///
   /// @param seen the highest revision that the client has seen
   void addTo(Map<String, String> metadata, long seen) {
     metadata.put(Headers.CONSISTENCY, name);

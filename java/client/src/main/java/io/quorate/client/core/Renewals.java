@@ -10,13 +10,15 @@ public final class Renewals {
 
   /// Receives the results of the renewals.
   public interface Listener {
-    /// @param seconds the TTL
+    /// Called after each renewal of the lease.
+    ///
+    /// @param seconds the lease's TTL
     void onRenewal(long seconds);
 
-    /// An attempt has failed, and others follow.
+    /// Called when an attempt to renew the lease has failed. Further attempts follow.
     void onInterruption(CallError why);
 
-    /// No renewal follows.
+    /// Called when the renewals have ended for good.
     void onEnd(CallError why);
   }
 
@@ -24,10 +26,10 @@ public final class Renewals {
   private final long id;
   private final Listener listener;
 
-  /// When the last answered request was sent.
+  /// The time at which the last successful renewal request was sent.
   private Instants renewed;
 
-  /// 0 until it is known.
+  /// The lease's TTL in nanoseconds; 0 until it is known.
   private long ttl;
 
   Renewals(Task task, long id, Listener listener) {
@@ -79,8 +81,8 @@ public final class Renewals {
     ttlOf(call, id).handle(seconds -> onRenewed(call.exchange().sent(), seconds), this::onFailure);
   }
 
-  /// Begins with a lease that was just granted. The grant may have waited for an election, so the
-  /// first renewal is due at once.
+  /// Starts to renew a lease that was just granted. The grant may have waited for an election, so
+  /// the first renewal is due at once.
   void begin(long seconds) {
     ttl = nanos(seconds);
     renew(task);
@@ -99,7 +101,8 @@ public final class Renewals {
       end(why);
       return;
     }
-    // The refusal of one node says nothing about the lease.
+    // The renewal is retried at another endpoint, because the refusal of one node says nothing
+    // about the lease.
     task.core().endpoints().avoid(task.group().route().first(task.view()));
     listener.onInterruption(why);
     task.after(Math.max(Call.MIN_PAUSE, ttl / 30), () -> renew(task.endless()));

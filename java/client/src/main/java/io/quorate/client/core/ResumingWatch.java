@@ -15,22 +15,27 @@ import org.jspecify.annotations.Nullable;
 /// A watch that continues at another node when its node fails, until its task is cancelled. The
 /// task's deadline applies to its beginning only.
 ///
-/// If its node only forwards the watch, it moves to a node with a replica once the group's [Route]
-/// knows one.
+/// If the node only forwards the watch, the watch moves to a node with a replica once the group's
+/// [Route] knows one.
 public final class ResumingWatch {
 
   /// Receives the events of a watch.
   public interface Listener {
-    /// Every change from this revision on follows. Called again at each further node.
+    /// Called when the watch has begun, and will report every change from this revision on. It is
+    /// called again whenever the watch continues at another node.
     default void onBegin(long revision) {}
 
-    /// @return completes when the listener can take further events
+    /// Receives the next events of the watch.
+    ///
+    /// @return a promise that completes when the listener can take further events
     Promise<Done> onEvents(List<Event> events);
 
     default void onProgress(long revision) {}
 
     default void onInterruption(CallError why) {}
 
+    /// Called when the watch has ended.
+    ///
     /// @param oldest if the watch has ended because of a compaction, the oldest revision that is
     ///   left; otherwise 0
     void onEnd(CallError why, long oldest);
@@ -38,8 +43,8 @@ public final class ResumingWatch {
 
   private static final long PROGRESS_RETRY = 200 * Loop.MILLISECOND;
 
-  /// An idle watch asks for its progress this often. It then resumes at a recent revision, which is
-  /// not compacted, and it notices a silent node.
+  /// The interval at which an idle watch asks for its progress. This lets the watch notice a silent
+  /// node, and later resume at a recent revision, which is not compacted.
   private static final long IDLE_CHECK = 2 * Loop.SECOND;
 
   private static final WatchRequest PROGRESS =
@@ -57,7 +62,8 @@ public final class ResumingWatch {
   private final Listener listener;
   private final Promise<Done> begun = new Promise<>();
 
-  /// The next revision to report; 0 until the watch has begun, if it starts at the current one.
+  /// The next revision to report. For a watch that starts at the current revision, it is 0 until
+  /// the watch has begun.
   private long next;
 
   private boolean isProgressRequested;
@@ -83,7 +89,8 @@ public final class ResumingWatch {
     return watch;
   }
 
-  /// Completes when the first revision is fixed, or the watch has ended.
+  /// Returns a promise that completes when the watch's first revision is known, or when the watch
+  /// has ended.
   public Promise<Done> begun() {
     return begun;
   }
@@ -100,6 +107,8 @@ public final class ResumingWatch {
     open(attempts, true);
   }
 
+  /// Opens the watch at a node, from the next revision to report.
+  ///
   /// @param mayMove whether the watch may be opened again at a node with a replica, if the first
   ///   node only forwards it. It is false for that second try, because nodes may disagree about
   ///   where the replicas are
@@ -180,19 +189,21 @@ public final class ResumingWatch {
     }
   }
 
-  /// The part of the watch at one node.
+  /// The part of the watch that runs at one node, until the watch ends or continues at another
+  /// node.
   private final class Leg {
     final Exchange<WatchRequest, WatchResponse> exchange;
     final Task timers = task.child().endless();
     private Loop.Timer progressRetry = Loop.Timer.NONE;
 
-    /// Whether the next progress notification answers a request of the idle check.
+    /// Whether the next progress notification answers the periodic check of an idle watch.
     private boolean isChecking;
 
-    /// The listener's requests for progress that may still be answered.
+    /// The number of the listener's requests for progress that the node may still answer.
     private int openRequests;
 
-    /// Whether the idle check has found a replica to move to.
+    /// Whether the periodic check of an idle watch has found a node with a replica that the watch
+    /// can move to.
     private boolean isMoving;
 
     private boolean hasResponded;
@@ -260,7 +271,8 @@ public final class ResumingWatch {
       if (!begun.hasEnded()) {
         task.group().history().onEnd(task.cancellation(), why -> end(why, 0));
       } else if (revision < next - 1) {
-        task.group().verifyHistory(timers, create.getKey()); // it lags, or has other data
+        // the node lags, or the group's data were replaced
+        task.group().verifyHistory(timers, create.getKey());
       }
       if (next == 0) {
         next = revision + 1;

@@ -7,17 +7,19 @@ import java.util.function.IntPredicate;
 
 /// The endpoints that have a replica of a group. The calls of the group try them first.
 ///
-/// A node that has forwarded a call names the replicas in the response, as a *hint*. So the route
-/// is empty until a call is forwarded, and the first call after the replicas have moved corrects
-/// it. A route never adds an endpoint to the client.
+/// A node that has forwarded a call names the replicas in the response, as a *hint*. The route is
+/// therefore empty until a call is forwarded. After the replicas have moved, the first call
+/// corrects the route. A route never adds an endpoint to the client.
 ///
-/// Calls pass over a replica whose endpoint is in doubt. If that leaves none, other nodes forward
-/// the calls, and probes in the background find out when a replica answers again.
+/// Calls skip a replica whose endpoint is *in doubt*, which means that it has failed or was silent.
+/// If no replica is left, other nodes forward the calls, and probes in the background find out when
+/// a replica answers again.
 final class Route {
   private static final long PROBE_INTERVAL = 5 * Loop.SECOND;
   private static final long PROBE_TIMEOUT = 3 * Loop.SECOND;
 
-  /// Any user may make this call, and a node without a quorum fails it.
+  /// The request with which a replica's endpoint is probed. Any user may make this call, and it
+  /// fails at a node without a quorum.
   private static final MemberListRequest PROBE =
       MemberListRequest.newBuilder().setLinearizable(true).build();
 
@@ -25,22 +27,24 @@ final class Route {
   private final Endpoints endpoints;
   private final View view;
 
-  /// The indexes of the endpoints, in the order of the hint. The first one is the replica that has
-  /// served the forwarded call, so weak reads do not go back in time when the client switches to
-  /// it.
+  /// The indexes of the replicas' endpoints, in the order in which the forwarding node has named
+  /// them. The first one is the replica that has served the forwarded call, so weak reads do not go
+  /// back in time when the client switches to it.
   private List<Integer> replicas = List.of();
 
-  /// The value of [Endpoints#moves] when the hint arrived.
+  /// The value of [Endpoints#moves] at the time when a forwarding node last named the replicas.
   private int moves;
 
-  /// @param view names the group
+  /// Creates an empty route.
+  ///
+  /// @param view names the group of the route
   Route(ClientCore core, View view) {
     this.core = core;
     this.endpoints = core.endpoints();
     this.view = view;
   }
 
-  /// Adopts the hint of a forwarded call.
+  /// Adopts the list of replicas from the response to a forwarded call.
   ///
   /// @param forwarder the endpoint that has forwarded the call. It is left out even if it has one
   ///   of the URLs, as a load balancer may
@@ -59,8 +63,8 @@ final class Route {
     return replicas.contains(index);
   }
 
-  /// The first replica that a view may call, that is not in doubt, and that passes a test; or
-  /// [Endpoints#NONE].
+  /// Returns the endpoint of the first replica that a view may call, that has not failed or fallen
+  /// silent, and that passes a test; or [Endpoints#NONE] if there is none.
   int find(View caller, IntPredicate isWanted) {
     if (moves != endpoints.moves()) {
       replicas = List.of();
@@ -81,8 +85,8 @@ final class Route {
     return replica == Endpoints.NONE ? endpoints.first(caller) : replica;
   }
 
-  /// Probes the replicas if all are in doubt. An answer ends the doubt, as the answer of any call
-  /// does.
+  /// Probes the replicas if all their endpoints are in doubt, because they have failed or were
+  /// silent. An answer to a probe makes an endpoint usable again, as the answer to any call does.
   void probeIfLost() {
     if (find(view, any -> true) != Endpoints.NONE) {
       return;

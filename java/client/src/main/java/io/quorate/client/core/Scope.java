@@ -6,7 +6,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Waits that are cancelled together. Cancelling a scope also cancels those below it.
+/// A set of pending waits that are cancelled together. Cancelling a scope also cancels its child
+/// scopes.
 final class Scope {
   private final @Nullable Scope parent;
 
@@ -20,7 +21,7 @@ final class Scope {
     this.parent = parent;
   }
 
-  /// Why it was cancelled; null if it was not.
+  /// Returns why this scope or one of its ancestors was cancelled, or null if none was.
   @Nullable CallError reason() {
     return reason != null || parent == null ? reason : parent.reason();
   }

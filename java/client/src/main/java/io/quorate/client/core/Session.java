@@ -8,14 +8,15 @@ import io.quorate.api.quorate.SessionsGrpc;
 final class Session {
   private static final long IDLE = 5 * Loop.SECOND;
 
-  /// The store accepts numbers up to this much above the acknowledged one.
+  /// The maximum number of a session's writes that may be unacknowledged. The store accepts
+  /// sequence numbers only up to this much above the acknowledged one.
   private static final int MAX_OPEN = WriteLimits.MAX_UNACKNOWLEDGED;
 
   private final String id;
   private final Task background;
 
-  /// A ring buffer of which recent numbers have ended. At most [#MAX_OPEN] are open, so each has a
-  /// slot.
+  /// A ring buffer that records, for each recent sequence number, whether its write has ended. At
+  /// most [#MAX_OPEN] writes are open, so each has a slot.
   private final boolean[] hasEnded = new boolean[MAX_OPEN];
 
   private long last;
@@ -27,7 +28,9 @@ final class Session {
 
   private boolean isAcknowledgementPlanned;
 
-  /// @param background ends with the session's lease
+  /// Creates the client's state for a session that the store has opened.
+  ///
+  /// @param background a task that ends with the session's lease
   Session(String id, Task background) {
     this.id = id;
     this.background = background;

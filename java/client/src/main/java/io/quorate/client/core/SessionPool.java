@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 final class SessionPool implements TrustedLease.User {
   private static final long LEASE_SECONDS = 30;
 
-  /// The pool ends after one or two such periods without a write, because its lease keeps the group
-  /// awake.
+  /// The period after which the pool checks whether it is still used. The pool ends after one or
+  /// two such periods without a write, because its lease keeps the group from sleeping (quiescing).
   private static final long IDLE = 30 * Loop.SECOND;
 
   private static final CallError CONGESTED =
@@ -82,7 +82,8 @@ final class SessionPool implements TrustedLease.User {
     return lease.takesUsers();
   }
 
-  /// A node has said that a session does not exist, or belongs to another user.
+  /// Marks the pool's lease as lost. Called when a node has said that a session does not exist, or
+  /// belongs to another user.
   void onUnusable() {
     lease.lose();
   }
@@ -113,7 +114,8 @@ final class SessionPool implements TrustedLease.User {
     }
   }
 
-  /// Takes a number in the task's group. Waits while all sessions are full.
+  /// Takes the next sequence number for a write in the task's group. Waits while all sessions have
+  /// their maximum of open writes.
   static Promise<NumberedWrite> nextNumber(Task task) {
     return task.group().sessions(task).then(pool -> pool.take(task));
   }
@@ -158,7 +160,8 @@ final class SessionPool implements TrustedLease.User {
 
   /// Lets waiting writes take the numbers that have become free.
   void admitWaiters() {
-    if (!isAdmitting) { // a waiter may end its write at once
+    if (!isAdmitting) {
+      // guards against re-entry, because a waiter may end its write at once
       isAdmitting = true;
 
       while (!waiters.isEmpty() && (sessions.stream().anyMatch(Session::hasRoom) || !isUsable())) {

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class SharedResource<T> {
 
   public interface Factory<T> {
+    /// Creates the shared lease or session.
+    ///
     /// @param onRetry receives each failure after which the creation continues
     Promise<T> create(Task task, Consumer<CallError> onRetry);
   }
@@ -45,7 +47,8 @@ public final class SharedResource<T> {
     private CallError lastError = CallError.late("the cluster");
 
     Creation(Task first) {
-      long timeout = first.view().timeout(); // decides how soon the next node is tried
+      // the first caller's timeout decides how soon the next node is tried
+      long timeout = first.view().timeout();
 
       own = first.core().begin(first.view().inBackground().within(timeout)).endless();
     }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// client whose calls are as fast as ever makes no additional call.
 
 final class SlowEndpoint {
-  /// The calls of this time are judged together.
+  /// The length of the periods over which the client averages the durations of its calls.
   private static final long PERIOD = 2 * Loop.SECOND;
 
   private static final int MAX_COMPARISONS = 6;
@@ -57,7 +57,8 @@ final class SlowEndpoint {
     return nanos > NOTABLE && nanos > 4 * than;
   }
 
-  /// A call that was free to choose its endpoint has been answered.
+  /// Records the duration of an answered call that was free to choose its endpoint, and compares
+  /// the endpoints if calls have become slow.
   void onAnswer(long tookNanos) {
     sum += tookNanos;
     calls++;
@@ -89,7 +90,7 @@ final class SlowEndpoint {
     for (int left = Math.min(MAX_COMPARED, endpoints.count(View.DEFAULT)); left > 0; left--) {
       int probed = index;
       index = endpoints.find(View.DEFAULT, index + 1, any -> true);
-      // The first call also waits for the connection.
+      // The first probe is not timed, because it also waits for the connection.
       probes.add(
           probe(probed)
               .then(first -> timeOf(probed, PROBES))
@@ -107,7 +108,7 @@ final class SlowEndpoint {
         .read(ClusterGrpc.getMemberListMethod(), PROBE);
   }
 
-  /// The total time of some probes.
+  /// Sends the given number of probes to an endpoint, and returns their total time.
   private Promise<Long> timeOf(int index, int probes) {
     if (probes == 0) {
       return Promise.of(0L);

@@ -17,6 +17,8 @@ public final class Task {
   private final long deadline;
   private final long retryUntil;
 
+  /// Creates a task with the given time limits.
+  ///
   /// @param retryUntil after this time, a call tries no endpoint for a second time
   Task(ClientCore core, View view, Scope scope, long deadline, long retryUntil) {
     this.core = core;

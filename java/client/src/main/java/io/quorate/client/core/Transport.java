@@ -7,10 +7,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The port for the network. All events come on the [Loop], never within a call of this port.
+/// The interface through which the core reaches the network. All events come on the [Loop], never
+/// within a call of this port.
 public interface Transport {
-  /// A key that the transport adds to the response metadata of a failed call: the other side has
-  /// retired the connection, and has certainly not processed this call.
+  /// A key that the transport adds to the response metadata of a failed call. It means that the
+  /// other side has retired the connection, and has certainly not processed this call.
   String UNPROCESSED = "quorate-unprocessed";
 
   /// Makes one attempt to connect.
@@ -21,13 +22,13 @@ public interface Transport {
 
   /// A connection to one node. It never reconnects.
   interface Connection {
-    /// Whether it is established and not known to be broken.
+    /// Whether the connection is established and not known to be broken.
     boolean isReady();
 
     <Q, A> Sender<Q> open(
         MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver);
 
-    /// Closes it as soon as its calls have ended.
+    /// Closes the connection as soon as its calls have ended.
     void close();
   }
 
@@ -35,10 +36,10 @@ public interface Transport {
   interface Sender<Q> {
     void send(Q request);
 
-    /// No further request follows.
+    /// Tells the node that no further request follows.
     void halfClose();
 
-    /// Allows one more response.
+    /// Allows the transport to deliver one more response.
     void requestNext();
 
     void cancel();
@@ -48,6 +49,8 @@ public interface Transport {
   interface Receiver<A> {
     void onResponse(A response);
 
+    /// Called when the gRPC call has ended.
+    ///
     /// @param metadata returns a value of the response metadata; null if the node has set none
     void onClose(Status status, Function<String, @Nullable String> metadata);
   }

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// lease never recovers.
 public final class TrustedLease {
 
-  /// Something that depends on the lease.
+  /// Something that depends on the lease, such as a lock, a registration or a pool of sessions.
   public interface User {
     default void onDoubt() {}
 
     void onLost();
 
-    /// The program is about to end, and waits for the result.
+    /// Called when the program is about to end. The exit waits for the returned promise.
     default Promise<Done> onExit() {
       return Promise.done();
     }
@@ -36,14 +36,15 @@ public final class TrustedLease {
   private static final double UNDOUBTED_SHARE = 2.0 / 3;
   private static final double TRUSTED_SHARE = 0.9;
 
-  /// Timers stop while the machine is suspended, so the wall clock is read at least this often.
+  /// The longest time between two checks of the lease's state. Timers stop while the machine is
+  /// suspended, so the wall clock has to be read regularly.
   private static final long MAX_CHECK_INTERVAL = Loop.SECOND;
 
   private final ClientCore core;
   private final long id;
   private final long ttl;
 
-  /// Is cancelled when the lease is lost or given up.
+  /// A task that is cancelled when the lease is lost or given up.
   private final Task life;
 
   private final Renewals renewals;
@@ -73,8 +74,8 @@ public final class TrustedLease {
     this.renewals = new Renewals(life.child(), id, new Results());
   }
 
-  /// Grants a lease. Each attempt grants a separate one, and those whose answers are lost expire
-  /// without keys.
+  /// Grants a lease. Each attempt grants a separate lease, and the leases whose answers are lost
+  /// expire without keys.
   static Promise<TrustedLease> grant(Task task, long seconds, Consumer<CallError> onRetry) {
     var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     var call = task.call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseGrantMethod(), request);
@@ -89,7 +90,7 @@ public final class TrustedLease {
   /// Begins to renew a lease that was just granted.
   ///
   /// @param sent a time before the grant
-  /// @return empty if too little time is left for its first renewal
+  /// @return the lease; empty if too little time is left for its first renewal
   static Optional<TrustedLease> adopt(Task task, long id, long seconds, Instants sent) {
     if (sent.elapsedNanos(task.core().loop()) > Renewals.nanos(seconds) / 2) {
       return Optional.empty();
@@ -106,7 +107,7 @@ public final class TrustedLease {
     return id;
   }
 
-  /// In nanoseconds.
+  /// Returns the lease's time to live in nanoseconds.
   public long ttl() {
     return ttl;
   }
@@ -205,7 +206,8 @@ public final class TrustedLease {
     }
   }
 
-  /// Later keys use another lease. This one is revoked when its last user leaves.
+  /// Retires the lease, so that new keys use another one. The retired lease is revoked when its
+  /// last user leaves.
   public void retire() {
     isRetired = true;
   }
@@ -228,7 +230,7 @@ public final class TrustedLease {
     return revoke(task.with(life.view()), id);
   }
 
-  /// Revokes any lease of the task's group. The result never fails.
+  /// Revokes the lease with the given ID in the task's group. The returned promise never fails.
   public static Promise<Done> revoke(Task task, long id) {
     var request = LeaseRevokeRequest.newBuilder().setID(id).build();
     return task.call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseRevokeMethod(), request)
@@ -249,7 +251,7 @@ public final class TrustedLease {
     return life.view().group();
   }
 
-  /// The keys of its users.
+  /// Returns the keys that the users of this lease have attached to it.
   public Set<ByteString> keys() {
     return keys;
   }
@@ -259,11 +261,13 @@ public final class TrustedLease {
     core.onKeyAdded(this);
   }
 
-  /// A number for the next key on this lease.
+  /// Returns an unused number for the name of the next key on this lease.
   public int takeNumber() {
     return freeNumbers.isEmpty() ? ++lastNumber : freeNumbers.removeFirst();
   }
 
+  /// Frees a number for use in the name of a later key.
+  ///
   /// @param number the number of a key which no request can change any more
   public void returnNumber(int number) {
     freeNumbers.addLast(number);

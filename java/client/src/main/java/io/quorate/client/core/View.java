@@ -22,7 +22,8 @@ public record View(
   public static final String DEFAULT_GROUP = "default";
   public static final int ANY_ENDPOINT = -1;
 
-  /// Other names are refused by the server, or cannot be sent as metadata.
+  /// The pattern of valid group names. Other names are refused by the server, or cannot be sent as
+  /// metadata.
   private static final Pattern GROUP_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
   public static final View DEFAULT =

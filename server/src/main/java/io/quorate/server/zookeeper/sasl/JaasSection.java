@@ -25,13 +25,15 @@ import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 
-/// The secrets that the server's section of a JAAS file names. Its login modules do not run, so the
-/// node needs neither ZooKeeper's classes nor a connection to the KDC.
+/// The secrets that the server's section of a JAAS file names. The section's login modules are
+/// never run, so the node needs neither ZooKeeper's classes nor a connection to the KDC.
 final class JaasSection {
   private static final String USER_PREFIX = "user_";
   private static final String ANY_PRINCIPAL = "*";
   private static final int MAX_FILE_BYTES = 4 << 20;
 
+  /// The Kerberos settings of a JAAS section.
+  ///
   /// @param subject holds the keytab. The JDK reads that file again when it has changed
   /// @param service the first part of the principals for which clients have tickets
   record Kerberos(Path keytab, Subject subject, String service, String defaultRealm) {}
@@ -71,7 +73,8 @@ final class JaasSection {
     return lines;
   }
 
-  /// Reads the bytes of the file. Callers compare them to detect a change.
+  /// Reads the bytes of a JAAS file. Callers compare them with the earlier bytes to detect a
+  /// change.
   static byte[] bytesOf(Path file) throws IOException {
     requireFile("the file", file);
     if (Files.size(file) > MAX_FILE_BYTES) {
@@ -89,7 +92,10 @@ final class JaasSection {
     }
   }
 
-  /// @throws IOException with the cause, and without any secret
+  /// Parses the server's section of a JAAS file.
+  ///
+  /// @throws IOException if the file is not usable; the message gives the cause and contains no
+  ///   secret
   static JaasSection read(SaslConfig config, byte[] bytes) throws IOException {
     if (!Utf8.isWellFormed(bytes) || new String(bytes, UTF_8).startsWith("\uFEFF")) {
       throw new IOException("save the file as UTF-8, without a byte order mark");
@@ -172,7 +178,7 @@ final class JaasSection {
               .formatted(name),
           e);
     }
-    // The JDK ignores the case of these names.
+    // The comparison ignores case, because the JDK ignores the case of principal names in a keytab.
     KerberosFiles.requireKey(path, principal.getName()::equalsIgnoreCase, principal.getName());
     var keytab = KeyTab.getInstance(principal, path.toFile());
     return new Kerberos(
@@ -196,7 +202,8 @@ final class JaasSection {
   static void requireKeytab(Path path) throws IOException {
     requireFile("the keytab", path);
     try (var in = Files.newInputStream(path)) {
-      if (in.read() != 5) { // the first byte of each keytab
+      if (in.read() != 5) {
+        // every keytab begins with the byte 5
         throw new IOException("%s is not a keytab: write one with kadmin's ktadd".formatted(path));
       }
     }

@@ -20,10 +20,10 @@ import javax.security.auth.kerberos.KerberosKey;
 import javax.security.auth.kerberos.KerberosPrincipal;
 import javax.security.auth.kerberos.KeyTab;
 
-/// Finds out why a keytab or a `krb5.conf` cannot work. The JDK skips what it cannot use, or fails
-/// without a cause.
+/// Finds out why a keytab or a `krb5.conf` cannot work. The JDK does not report that: it skips what
+/// it cannot use, or fails without naming a cause.
 final class KerberosFiles {
-  /// The system property with which the JDK finds the file.
+  /// The system property from which the JDK takes the path of `krb5.conf`.
   static final String CONFIGURATION = "java.security.krb5.conf";
 
   private static final Pattern INCLUDE = Pattern.compile("include(dir)? +(.*)");
@@ -31,7 +31,8 @@ final class KerberosFiles {
 
   private static final int MAX_NESTING = 16;
 
-  /// The types that a JDK accepts only with `allow_weak_crypto`, by their numbers.
+  /// The names of the encryption types that a JDK accepts only with `allow_weak_crypto`, keyed by
+  /// their Kerberos numbers.
   private static final Map<Integer, String> WEAK_TYPES =
       Map.of(1, "DES", 3, "DES", 16, "3DES", 23, "RC4");
 
@@ -48,7 +49,8 @@ final class KerberosFiles {
         "its Kerberos configuration %s is wrong: %s".formatted(configuration(), why));
   }
 
-  /// Empty if there is no `krb5.conf`, or if it names no default realm.
+  /// Returns the default Kerberos realm, or nothing if there is no `krb5.conf` or it names no
+  /// default realm.
   ///
   /// @throws IOException if the file is wrong
   static Optional<String> defaultRealm() throws IOException {
@@ -121,6 +123,8 @@ final class KerberosFiles {
     }
   }
 
+  /// Checks that a keytab has a usable key for the required principals.
+  ///
   /// @param wanted tests the names of the principals in the keytab
   /// @param name stands for these principals in a message
   /// @throws IOException if the keytab has no key for them that this JDK accepts
@@ -159,7 +163,8 @@ final class KerberosFiles {
     }
   }
 
-  /// The JDK's number for the name of a type; -1 if it knows none.
+  /// Returns the JDK's number for the encryption type with the given name, or -1 if the JDK does
+  /// not know the name.
   private static int typeOf(String name) {
     try {
       return new KerberosKey(new KerberosPrincipal("a@B"), "any".toCharArray(), name).getKeyType();
@@ -183,7 +188,8 @@ final class KerberosFiles {
           int parts = in.getShort() - (isOld ? 1 : 0);
           var realm = textOf(in);
           var name = Stream.generate(() -> textOf(in)).limit(parts).toList();
-          // The type of the name, the time and the version precede the type of the key.
+          // In a keytab entry, the name type, the timestamp and the key version precede the key's
+          // encryption type.
           int type = in.getShort(in.position() + (isOld ? 5 : 9));
           keys.add(new Key(String.join("/", name) + "@" + realm, type));
         }

@@ -9,18 +9,20 @@ import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Begins the exchanges of a node, each with the present content of the JAAS file.
+/// Begins the SASL exchanges of a node, each with the current content of the JAAS file.
 public final class SaslAcceptor {
   private static final Logger LOG = LoggerFactory.getLogger(SaslAcceptor.class);
 
   private final SaslConfig config;
   private final QuietLog log = new QuietLog(LOG);
 
-  /// The last valid content of the file.
+  /// The last valid content of the JAAS file.
   private byte[] bytes;
 
   private JaasSection section;
 
+  /// Loads the JAAS file and the Kerberos configuration.
+  ///
   /// @throws UsageException if a file is missing or wrong; the message has the cause
   public SaslAcceptor(SaslConfig config) {
     this.config = config;
@@ -62,7 +64,8 @@ public final class SaslAcceptor {
     return new SaslExchange(this);
   }
 
-  /// Reads the file again. An invalid change is ignored, so that clients can still log in.
+  /// Reads the JAAS file again and returns the server's section. An invalid change is ignored, so
+  /// that clients can still log in.
   synchronized JaasSection currentSection() {
     try {
       var now = JaasSection.bytesOf(config.jaasFile());

@@ -14,22 +14,23 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// One client's exchange of tokens. Its steps may block, and never overlap.
+/// The exchange of SASL tokens with one client. Its steps may block, and never overlap.
 ///
-/// The protocol does not negotiate a mechanism. The first token reveals it: that token is empty for
-/// DIGEST-MD5.
+/// ZooKeeper's protocol does not negotiate a mechanism. The first token reveals it: that token is
+/// empty for DIGEST-MD5.
 public final class SaslExchange {
   static final String SERVICE = "zookeeper";
   private static final String DIGEST_REALM = "zk-sasl-md5";
 
-  /// Tickets of Active Directory have up to 64 KiB.
+  /// The size limit of a SASL token. Kerberos tickets of Active Directory have up to 64 KiB.
   private static final int MAX_TOKEN_BYTES = 128 << 10;
 
-  /// The limit for the steps of an exchange. Both mechanisms take two or three.
+  /// The maximum number of steps in a SASL exchange. Both mechanisms, GSSAPI and DIGEST-MD5, take
+  /// two or three.
   private static final int MAX_STEPS = 4;
 
-  /// Advice for the errors of Kerberos. The key is a part of the JDK's message, because the JDK
-  /// offers nothing else to tell them apart.
+  /// Advice for each Kerberos error, keyed by a part of the JDK's error message, because the JDK
+  /// offers nothing else to tell the errors apart.
   private static final Map<String, String> ADVICE =
       Map.of(
           "Clock skew",
@@ -48,16 +49,21 @@ public final class SaslExchange {
   /// The result of a step.
   public sealed interface Step {}
 
+  /// A step of the exchange that has succeeded.
+  ///
   /// @param name the client's identity; null if further steps follow
-  @SuppressWarnings("ArrayRecordComponent") // it only passes the JDK's token on
+  @SuppressWarnings("ArrayRecordComponent") // the record only passes on the JDK's token array
   public record Passed(byte @Nullable [] token, @Nullable String name) implements Step {}
 
-  /// @param why for the log. It has no secret
+  /// A step of the exchange that has failed.
+  ///
+  /// @param why the reason, for the log. It contains no secret
   public record Failed(String why) implements Step {}
 
   private final SaslAcceptor acceptor;
 
-  /// Both are null before the first step.
+  /// The JAAS section and the JDK's SASL server that this exchange uses. Both are null before the
+  /// first step.
   private @Nullable JaasSection section;
 
   private @Nullable SaslServer server;
@@ -67,7 +73,8 @@ public final class SaslExchange {
   /// The user that a client of DIGEST-MD5 has named.
   private @Nullable String claimedUser;
 
-  /// Who the client has proved to be. The name that it asks to act as is ignored.
+  /// The identity that the client has proved. The authorization id, which names whom the client
+  /// asks to act as, is ignored.
   private @Nullable String principal;
 
   SaslExchange(SaslAcceptor acceptor) {
@@ -115,8 +122,8 @@ public final class SaslExchange {
                     "the client does not use DIGEST-MD5, and the JAAS file has no keytab for"
                         + " Kerberos"));
     subject = kerberos.subject();
-    // No host name is given, so the JDK takes the principals of the subject, and makes no DNS
-    // lookup.
+    // The SASL server is created without a host name, so that the JDK takes the principals of the
+    // subject and makes no DNS lookup.
     return Subject.callAs(
         subject,
         () -> Sasl.createSaslServer("GSSAPI", kerberos.service(), null, null, this::answer));

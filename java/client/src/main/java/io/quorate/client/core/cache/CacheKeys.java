@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// | `changes/KEY/`, `clears/` | a [ChangeHold] for each open change of the source |
 /// | `stamp` | names the data in which the entries were stored: see [DataStamp] |
 ///
-/// An eviction writes a *marker* key, whose revision shows a slower load that its value is
-/// outdated. Markers never expire, because a client can pause for any time between reading its
-/// clock and the arrival of its request, so no time to live would be long enough. To bound their
-/// number, the keys share a fixed set of markers by their hash. A marker that was written for
-/// another key only costs a further load.
+/// An eviction writes a *marker* key. When a slower load tries to store its value, the marker's
+/// revision shows that the value is outdated. Markers never expire, because a client can pause for
+/// any time between reading its clock and the arrival of its request, so no time to live would be
+/// long enough. To bound their number, the keys share a fixed set of markers by their hash. A
+/// marker that was written for another key only costs a further load.
 final class CacheKeys {
-  /// The number of markers. All clients of a cache must agree on it, and on the hash function.
+  /// The number of marker keys, which record evictions and are shared by the cache's keys according
+  /// to their hash. All clients of a cache must agree on it, and on the hash function.
   private static final int SLOTS = 16_384;
 
   private final String directory;
@@ -63,7 +64,7 @@ final class CacheKeys {
     return single("entries/" + key);
   }
 
-  /// The inverse of [#entry].
+  /// Returns the cache key that a stored entry belongs to. This is the inverse of [#entry].
   String keyOf(ByteString entry) {
     return entry.substring(entries.key().size()).toStringUtf8();
   }
@@ -86,7 +87,7 @@ final class CacheKeys {
     return single(changeFolder(key) + "/" + Long.toHexString(id)).key();
   }
 
-  /// Creates a hold, and evicts its keys.
+  /// Returns a transaction that creates a [ChangeHold] and evicts the keys of that change.
   ///
   /// @param key null for a change of all keys
   TxnRequest beginChange(@Nullable String key, ByteString hold, ByteString value) {
@@ -105,8 +106,8 @@ final class CacheKeys {
         .addCompare(isEmpty(below(changeFolder(null))));
   }
 
-  /// Like [#unlessChanging], but a failure returns the oldest hold on the key, and the oldest one
-  /// on all keys.
+  /// Like [#unlessChanging], but if a change is open, the transaction returns the oldest
+  /// [ChangeHold] on the given key, and the oldest one that covers all keys.
   TxnRequest readChanges(String key) {
     return unlessChanging(key).addFailure(oldestHold(key)).addFailure(oldestHold(null)).build();
   }
@@ -115,7 +116,8 @@ final class CacheKeys {
     return RequestOp.newBuilder().setRequestRange(below(changeFolder(key)).oldest()).build();
   }
 
-  /// A transaction that succeeds if this hold shows the only open change of its keys.
+  /// Returns a transaction that succeeds if the given [ChangeHold] belongs to the only open change
+  /// of its keys.
   ///
   /// @param key null for all keys
   TxnRequest ifOnlyChange(@Nullable String key, ChangeHold hold) {
@@ -139,8 +141,9 @@ final class CacheKeys {
     return single("stamp");
   }
 
-  /// Clears the cache and writes a stamp, unless another client has done so after a revision. It
-  /// also deletes the holds that were restored with the data, because no client would release them.
+  /// Returns a transaction that clears the cache and writes a new [DataStamp], unless another
+  /// client has done so after the given revision. It also deletes each [ChangeHold] that was
+  /// restored with the data, because no client would release it.
   TxnRequest restamp(ByteString stamp, long revision) {
     return clear().toBuilder()
         .addCompare(isUnchangedSince(revision, stamp()))
@@ -160,8 +163,8 @@ final class CacheKeys {
         .build();
   }
 
-  /// Like [#store], but always writes the marker. If the key has changed since the revision, its
-  /// entry is evicted, unless it already has this value.
+  /// Like [#store], but always writes the key's eviction marker. If the key has changed since the
+  /// revision, its entry is evicted, unless it already has this value.
   TxnRequest storeOrEvict(String key, ByteString value, long lease, long revision) {
     var hasValue =
         Compare.newBuilder()
@@ -176,9 +179,10 @@ final class CacheKeys {
         .build();
   }
 
-  /// Replaces an entry. It writes the marker too, because the entry may expire before another
-  /// client's slow load ends. While a change of the source is open, it evicts the entry instead,
-  /// because the commit of that change would outdate the value.
+  /// Returns a transaction that replaces an entry. It also writes the key's eviction marker,
+  /// because the entry may expire before another client's slow load ends. While a change of the
+  /// source is open, it evicts the entry instead, because the commit of that change would outdate
+  /// the value.
   TxnRequest replace(String key, ByteString value, long lease) {
     return unlessChanging(key)
         .addAllFailure(evict(key).getSuccessList())

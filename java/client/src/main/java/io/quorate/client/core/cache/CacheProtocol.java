@@ -45,7 +45,8 @@ public final class CacheProtocol<V> {
   private final boolean keepsCopies;
   private final ReadLevel levelOfReads;
 
-  /// Any thread may create it.
+  /// Creates the client's side of the cache with the given name. Any thread may call this
+  /// constructor.
   public CacheProtocol(String name, ReadLevel level, long lifeSeconds, LocalCopies<V> copies) {
     long millis = level.maxStalenessMillis();
     boolean isLimited = millis >= 0 && millis < Loop.FOREVER / Loop.MILLISECOND;
@@ -58,8 +59,8 @@ public final class CacheProtocol<V> {
     levelOfReads = keepsCopies ? ReadLevel.LINEARIZABLE : level;
   }
 
-  /// Until the task is cancelled, repeats failed evictions, and keeps local copies if the level
-  /// allows them.
+  /// Starts the cache's background work, which lasts until the task is cancelled. It repeats failed
+  /// evictions, and keeps local copies if the consistency level allows them.
   ///
   /// @param onFailure receives the failure that has ended a watch. A new watch follows
   public void begin(Task life, Consumer<CallError> onFailure) {
@@ -69,7 +70,8 @@ public final class CacheProtocol<V> {
     }
   }
 
-  /// Returns a local copy that fulfils the level; null if there is none. Any thread may ask.
+  /// Returns the local copy of a key if it satisfies the cache's consistency level, and otherwise
+  /// null. Any thread may call this method.
   public @Nullable Reading<V> copy(String key) {
     return invalidator.copy(key);
   }
@@ -102,10 +104,10 @@ public final class CacheProtocol<V> {
                         : readStamped(task, key, isOutdated)));
   }
 
-  /// Turns a response into a reading. After a miss, it checks whether a change of the source is
-  /// open. A change that begins later writes a marker, which prevents storing the loaded value.
-  /// Checking only when the value is stored would be too late, because a change can end without
-  /// writing a marker.
+  /// Turns the response to a lookup into a [Reading]. After a miss, it checks whether a change of
+  /// the source is open. A change that begins later writes an eviction marker, which prevents
+  /// storing the loaded value. Checking only when the value is stored would be too late, because a
+  /// change can end without writing a marker.
   private Promise<Reading<V>> reading(
       Task task, String key, RangeResponse found, boolean isOutdated) {
     var history = task.group().history();
@@ -133,8 +135,8 @@ public final class CacheProtocol<V> {
     return store(task, miss, value, request -> repeatable(task, request));
   }
 
-  /// Stores a loaded value with a write that takes effect at most once. So false means that it has
-  /// had no effect.
+  /// Stores a loaded value with a write that takes effect at most once. A result of false therefore
+  /// means that the write has had no effect.
   public Promise<Boolean> storeOnce(Task task, Reading<V> miss, ByteString value) {
     return store(task, miss, value, request -> once(task, request));
   }
@@ -237,8 +239,8 @@ public final class CacheProtocol<V> {
   }
 
   /// Returns a miss with which a client that has begun a change can later store its result. An
-  /// overlapping change of another client is either open at this read, or writes a marker later. In
-  /// both cases, the result is not stored.
+  /// overlapping change of another client is either open at this read, or writes an eviction marker
+  /// later. In both cases, the result is not stored.
   ///
   /// @param key null for all keys
   public Promise<Reading<V>> readInChange(Task task, @Nullable String key, ChangeHold hold) {
@@ -256,25 +258,27 @@ public final class CacheProtocol<V> {
                         !alone.getSucceeded())));
   }
 
-  /// Ends a change without writing a marker, because a marker would keep the client from storing
-  /// its own result. If the hold was lost, it evicts the key after all.
+  /// Ends a change without writing an eviction marker, because a marker would keep the client from
+  /// storing its own result. If the [ChangeHold] was lost, the key is evicted after all.
   public Promise<Done> endChangeQuietly(Task task, @Nullable String key, ChangeHold hold) {
     return release(task, hold).then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
   }
 
-  /// Ends a change. It evicts the key again, because the hold may have been lost.
+  /// Ends a change of the source. The key is evicted again, because the [ChangeHold] may have been
+  /// lost.
   public Promise<Done> endChange(Task task, @Nullable String key, Optional<ChangeHold> hold) {
     var eviction = evictOrClear(task, key);
     return hold.map(held -> release(task, held).then(wasHeld -> eviction)).orElse(eviction);
   }
 
-  /// Ends the change of another client, which is presumed dead. If that client lives, it evicts its
-  /// keys again when it ends the change.
+  /// Ends the change of another client, which is presumed dead. If that client is in fact alive, it
+  /// evicts its keys again when it ends the change.
   public Promise<Boolean> endAbandoned(Task task, OpenChange change) {
     return releaseOnce(task, ByteString.copyFromUtf8(change.key()));
   }
 
-  /// Deletes a hold. If that fails, it is repeated in the background, so the result never fails.
+  /// Deletes a [ChangeHold] from the store. If that fails, the deletion is repeated in the
+  /// background, so the result never fails.
   ///
   /// @return whether the hold is known to have existed until now
   private Promise<Boolean> release(Task task, ChangeHold hold) {
@@ -292,7 +296,9 @@ public final class CacheProtocol<V> {
         .map(response -> response.getDeleted() > 0);
   }
 
-  /// @param key null for all keys
+  /// Evicts a key, or clears the whole cache.
+  ///
+  /// @param key the key to evict; null to clear the cache
   private Promise<Done> evictOrClear(Task task, @Nullable String key) {
     return key == null ? clear(task) : evict(task, key);
   }
@@ -317,8 +323,8 @@ public final class CacheProtocol<V> {
     return write;
   }
 
-  /// Removes entries and writes their marker. A store that is full refuses the marker, so the
-  /// deletion is then sent alone.
+  /// Removes entries and writes their eviction marker. A store that is full refuses the marker, so
+  /// the deletion is then sent alone.
   private static Promise<Done> remove(Task task, TxnRequest request, Keys entries) {
     return ifRefused(
         repeatable(task.persistent(), request),
@@ -342,8 +348,8 @@ public final class CacheProtocol<V> {
   /// Waits until no other client loads a key. The caller then reads the key again, loads it if it
   /// is still missing, and releases the hold.
   ///
-  /// @param limit nanoseconds to wait for the others
-  /// @return empty if they take longer
+  /// @param limit nanoseconds to wait for the other clients
+  /// @return the hold on the right to load the key; empty if the other clients take longer
   public Promise<Optional<Hold>> awaitTurn(Task task, String key, long limit) {
     return keys.loads(key).acquire(task, LOAD, limit);
   }

@@ -39,7 +39,8 @@ final class DataStamp {
         })
         .then(done -> {
           checked = history;
-          return check(task); // these answers may have ended the history
+          // checks again, because these answers may have shown that the data were replaced
+          return check(task);
         });
   }
 

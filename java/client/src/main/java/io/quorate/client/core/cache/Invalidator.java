@@ -28,15 +28,17 @@ final class Invalidator<V> {
   private static final int CHECKS_PER_MAX_AGE = 4;
   private static final long RESTART_PAUSE = Loop.SECOND / 2;
 
-  /// A node that lags is asked for its progress again after this time.
+  /// The time after which a node that lags is asked again for the progress of the watch.
   private static final long PROGRESS_PAUSE = 10 * Loop.MILLISECOND;
 
-  /// Confirms that the copies reflect all writes that were completed before this time.
+  /// A confirmation that the local copies reflect all writes that were completed before the given
+  /// time.
   private record Confirmation(Loop loop, Instants time) {}
 
-  /// A read in flight. A change of its key may be reported before its answer arrives.
+  /// A read from a node that is in flight. The watch may report a change of the key before the
+  /// read's answer arrives.
   private static final class OpenRead {
-    /// An answer from before this revision must not become a copy.
+    /// The lowest revision at which the read's answer may be kept as a local copy.
     long oldestUsable;
 
     OpenRead(long oldestUsable) {
@@ -50,26 +52,30 @@ final class Invalidator<V> {
   private final Map<String, List<OpenRead>> openReads = new LinkedHashMap<>();
   private volatile @Nullable Confirmation confirmed;
 
-  /// Null while no watch has begun.
+  /// The running watch of the cache's entries; null while no watch has begun.
   private @Nullable Round watching;
 
-  /// @param maxAge in nanoseconds; [Loop#FOREVER] if copies may have any age
+  /// Creates an invalidator that does not watch yet.
+  ///
+  /// @param maxAge the maximum age of a local copy in nanoseconds; [Loop#FOREVER] if copies may
+  ///   have any age
   Invalidator(CacheKeys keys, LocalCopies<V> copies, long maxAge) {
     this.keys = keys;
     this.copies = copies;
     this.maxAge = maxAge;
   }
 
-  /// Watches until the task is cancelled.
+  /// Watches the cache's entries for changes until the task is cancelled.
   void begin(Task life, Consumer<CallError> onFailure) {
     life.cancellation().whenEnded(this::forgetWatch);
     new Round(life, onFailure).begin();
   }
 
-  /// Returns the copy of a key, if it is young enough. Any thread may ask.
+  /// Returns the local copy of a key if it is recent enough, and otherwise null. Any thread may
+  /// call this method.
   @Nullable Reading<V> copy(String key) {
-    // The age is checked before the copy is taken, because a confirmation does not cover a copy
-    // that was taken before it.
+    // The age of the local copies is checked before the copy is fetched, because a confirmation
+    // that the copies are current does not cover a copy that was fetched before it.
     return isCurrent() ? copies.use(key) : null;
   }
 
@@ -92,7 +98,8 @@ final class Invalidator<V> {
     ofKey.add(read);
     result.handle(
         reading -> {
-          invalidate(key, reading.revision); // so that no older value follows this one
+          // so that no later lookup returns an older value than this read
+          invalidate(key, reading.revision);
           if (reading.isHit() && reading.revision >= read.oldestUsable) {
             copies.add(reading);
           }
@@ -125,17 +132,18 @@ final class Invalidator<V> {
     invalidateAll();
   }
 
-  /// One watch. If it ends, changes may be missing, so the next round begins without copies.
+  /// One watch of the cache's entries. If it ends, changes may have been missed, so the next watch
+  /// begins without local copies.
   private final class Round implements ResumingWatch.Listener {
     private final Task life;
     private final Task round;
     private final Consumer<CallError> onFailure;
     private @Nullable ResumingWatch watch;
 
-    /// All changes up to this revision have been handled.
+    /// The revision up to which all changes have been handled.
     private long reached;
 
-    /// The revision that the running check waits for.
+    /// The revision that the watch must reach before the local copies are confirmed as current.
     private long awaited;
 
     private Promise<Done> caughtUp = Promise.done();
@@ -207,7 +215,7 @@ final class Invalidator<V> {
               response -> {
                 long revision = response.getHeader().getRevision();
                 if (revision < known) {
-                  restart(); // the data were replaced
+                  restart(); // a lower revision shows that the data were replaced
                 } else {
                   confirmAt(revision, sent);
                 }

@@ -12,12 +12,14 @@ public final class LocalCopies<V> {
   private final Map<String, Reading<V>> index;
   private final long maxBytes;
 
-  /// The same copies as in the index, in the order in which they are displaced.
+  /// The same local copies as in the index, in the order in which they are dropped to make room.
   private final Map<String, Reading<V>> queue = new LinkedHashMap<>();
 
   private volatile long bytes;
   private volatile long displaced;
 
+  /// Creates an empty set of local copies with a limit on their size.
+  ///
   /// @param index an empty map that other threads can read while the loop changes it
   public LocalCopies(Map<String, Reading<V>> index, long maxBytes) {
     this.index = index;
@@ -45,7 +47,7 @@ public final class LocalCopies<V> {
     return copy;
   }
 
-  /// Does nothing if the key has a copy already.
+  /// Adds a local copy, unless its key already has one or it is larger than the whole limit.
   void add(Reading<V> copy) {
     if (copy.weight() <= maxBytes && !queue.containsKey(copy.key)) {
       makeRoom(copy.weight());
@@ -56,7 +58,8 @@ public final class LocalCopies<V> {
   }
 
   private void makeRoom(long needed) {
-    int chances = queue.size(); // other threads could keep all copies in use
+    // second chances are limited, because other threads could keep all copies in use
+    int chances = queue.size();
     while (bytes + needed > maxBytes) {
       var oldest = queue.values().iterator().next();
       if (oldest.isUsed && chances-- > 0) {

@@ -14,10 +14,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The evictions that the cluster has not confirmed. They are repeated, one at a time, until it
-/// does. Until then, this client must not trust the entries of their keys. The releases of holds
-/// are repeated in the same way, after the evictions.
+/// does. Until then, this client must not trust the entries of their keys. Failed deletions of a
+/// [ChangeHold] are repeated in the same way, after the evictions.
 final class OwedEvictions {
-  /// Beyond this many keys, the whole cache is cleared instead.
+  /// The maximum number of keys with unconfirmed evictions. Beyond that number, the whole cache is
+  /// cleared instead.
   static final int MAX_KEYS = 1_000;
 
   private static final long PAUSE = Loop.SECOND / 2;
@@ -29,8 +30,8 @@ final class OwedEvictions {
   private final Queue<ByteString> holds = new ArrayDeque<>();
   private boolean owesClear;
 
-  // The attempt in flight is tracked separately, because it does not cover the evictions that are
-  // added after its start.
+  // The eviction in flight is tracked separately from the waiting ones, because it does not cover
+  // the evictions that are added after its start.
   private @Nullable String evicting;
   private boolean isClearing;
 

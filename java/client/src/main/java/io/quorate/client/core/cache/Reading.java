@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <V> the type of the decoded value
 public final class Reading<V> {
-  /// An estimate of the objects and map nodes that a local copy needs.
+  /// An estimate of the memory for the objects and map nodes of one local copy.
   private static final int OVERHEAD_BYTES = 256;
 
   final String key;
@@ -28,7 +28,9 @@ public final class Reading<V> {
   /// from a node.
   boolean isUsed;
 
-  /// @param bytes null for a miss
+  /// Creates the result of one read of a cache key.
+  ///
+  /// @param bytes the encoded value; null for a miss
   Reading(
       String key, History history, long revision, @Nullable ByteString bytes, boolean isChanging) {
     this.key = key;

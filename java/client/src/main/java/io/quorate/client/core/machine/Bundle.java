@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands that a copy sends at once: one version of the log's key.
+/// The commands that a copy of a machine sends at once. Each bundle is stored as one version of the
+/// key that holds the log.
 ///
 /// @param writer identifies the copy
 /// @param number counts the bundles of that copy
@@ -27,7 +28,7 @@ record Bundle(long writer, long number, long millis, int version, List<byte[]> c
     return ByteString.copyFrom(out.array());
   }
 
-  /// Empty if the value is no bundle of this format.
+  /// Decodes a bundle, or returns nothing if the value is not a bundle of this format.
   static Optional<Bundle> decode(ByteString value) {
     var in = value.asReadOnlyByteBuffer();
     if (in.remaining() < HEADER_BYTES || in.get() != FORMAT) {

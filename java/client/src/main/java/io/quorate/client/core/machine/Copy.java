@@ -22,7 +22,7 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
   /// The largest encoded command, and the size of a full bundle or chunk.
   public static final int MAX_BYTES = 512 << 10;
 
-  /// A starting copy checks this often that the cluster still answers.
+  /// The interval at which a starting copy checks that the cluster still answers.
   private static final long START_CHECK = Loop.SECOND;
 
   private static final long CLOSE_CHECK = 5 * Loop.MILLISECOND;
@@ -67,7 +67,7 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
 
   private @Nullable RegisteredKey registration;
 
-  /// Why the copy takes no more calls.
+  /// The reason why the copy refuses further calls; null while it accepts them.
   private @Nullable CallError refusal;
 
   private Copy(Task life, MachineType<M, C, A> type, CopyThread thread, Settings settings) {
@@ -86,6 +86,8 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
         new Versions(life, type.version(), () -> follower.place().version(), outbox::raiseVersion);
   }
 
+  /// Starts a copy of a machine, and creates the machine's group if it is missing.
+  ///
   /// @param task names the group and the timeout of calls. Cancelling it stops the copy
   public static <M extends Machine<C, A>, C, A extends @Nullable Object> Copy<M, C, A> begin(
       Task task, MachineType<M, C, A> type, CopyThread thread, Settings settings) {
@@ -185,21 +187,27 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
     return ended;
   }
 
-  /// The last command that the machine has applied. Any thread may ask.
+  /// Returns the position of the last command that the machine has applied. Any thread may call
+  /// this method.
   public long position() {
     return runner.position();
   }
 
-  /// The version that the machine has now. Any thread may ask.
+  /// The version that the machine has now. Any thread may call this method.
   public int version() {
     return runner.version();
   }
 
+  /// Submits a command to the machine's log.
+  ///
   /// @param command a result of [#encode]
   public Pending submit(byte[] command, Reply<A> reply) {
     return admit(reply, call -> outbox.add(command, reply, call));
   }
 
+  /// Runs a function that reads the machine, as soon as the copy is recent enough for the read
+  /// level.
+  ///
   /// @param level the read level. Its minimum revision stands for the position of a command
   public <R extends @Nullable Object> Pending read(
       ReadLevel level, Function<? super M, R> query, Reply<R> reply) {
@@ -218,8 +226,9 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
     return call;
   }
 
-  /// Refuses further calls. Stops when the waiting calls, an upload and the last report have ended,
-  /// or after the timeout of a call.
+  /// Closes the copy, which refuses further calls from now on. The copy stops when the waiting
+  /// calls, any upload of a snapshot and the last report of its position have ended, or after the
+  /// timeout of a call.
   ///
   /// @return completes when the copy no longer counts as running
   public Promise<Done> close() {

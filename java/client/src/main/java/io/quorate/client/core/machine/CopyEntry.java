@@ -3,9 +3,10 @@ package io.quorate.client.core.machine;
 import com.google.protobuf.ByteString;
 import java.util.OptionalLong;
 
-/// The value of a copy's key.
+/// The value of the key with which a running copy of a machine registers itself.
 ///
-/// @param version the highest one that its code supports; 0 if the value is unreadable
+/// @param version the highest version of the machine that the copy's code supports; 0 if the value
+///   is unreadable
 /// @param host its host and process; empty if the value is unreadable or lacks them
 /// @param behindAt its position while it lags; empty while it keeps up with the log
 record CopyEntry(String type, int version, String host, OptionalLong behindAt) {

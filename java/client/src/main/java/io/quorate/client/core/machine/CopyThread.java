@@ -4,15 +4,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/// The port for the thread of a copy, and for its temporary files.
+/// The interface through which the core uses the thread and the temporary files of a machine's
+/// copy.
 public interface CopyThread {
-  /// Runs work on the thread, after all earlier work. The loop calls it.
+  /// Runs work on the copy's thread, after all earlier work. Called on the client's event loop.
   void execute(Runnable work);
 
-  /// Runs an action on the loop, after all earlier ones. The thread calls it.
+  /// Runs an action on the client's event loop, after all earlier actions. Called on the copy's
+  /// thread.
   void onLoop(Runnable action);
 
-  /// Only the thread calls it.
+  /// Creates a temporary file. Must be called only on the copy's thread.
   TemporaryFile newFile() throws IOException;
 
   /// Ends the thread after all earlier work. Later work is dropped.

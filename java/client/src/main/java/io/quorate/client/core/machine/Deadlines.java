@@ -10,10 +10,12 @@ import java.util.Deque;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Fails the calls of a copy that take too long. All have the same timeout, so one timer is enough.
+/// Fails the calls of a copy that take too long. All calls have the same timeout, so one timer is
+/// enough.
 final class Deadlines {
-  /// A call to the store times out up to this much before its caller, because its failure is more
-  /// informative than the caller's timeout.
+  /// The largest margin by which a call to the store times out before the caller that waits for it.
+  /// The store's call should fail first, because its error is more informative than the caller's
+  /// timeout.
   private static final long MAX_MARGIN = 100 * Loop.MILLISECOND;
 
   private final Task life;
@@ -24,7 +26,7 @@ final class Deadlines {
 
   private boolean isTimerSet;
 
-  /// The last failure of a call of the store, unless a later one has succeeded.
+  /// The last failure of a call to the store; null if a later call has succeeded.
   private @Nullable CallError trouble;
 
   Deadlines(Task life) {

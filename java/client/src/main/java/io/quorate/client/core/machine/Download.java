@@ -27,7 +27,8 @@ final class Download {
     this.file = file;
   }
 
-  /// Fails with `OUT_OF_RANGE` if later snapshots have led to the compaction of this one.
+  /// Starts to download a snapshot. The download fails with `OUT_OF_RANGE` if this snapshot has
+  /// been compacted because of later ones.
   ///
   /// @return the file, which the caller deletes
   static Promise<CopyThread.TemporaryFile> begin(

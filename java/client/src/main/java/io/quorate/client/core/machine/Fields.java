@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The value of the head, or of a copy's key. It is a text, so that operators can read it. Each
-/// line has a name, a space and a value.
+/// The text format for the values of a machine's [Head] and of its copies' keys. It is text so that
+/// operators can read it. Each line has a name, a space and a value.
 final class Fields {
   private final Map<String, String> values = new LinkedHashMap<>();
 
@@ -24,11 +24,14 @@ final class Fields {
     return this;
   }
 
-  /// Empty if the line is missing.
+  /// Returns the value of the line with the given name, or an empty string if there is no such
+  /// line.
   String text(String name) {
     return values.getOrDefault(name, "");
   }
 
+  /// Parses the value of the line with the given name as a `long`.
+  ///
   /// @throws NumberFormatException if the line is missing, or has no number
   long number(String name) {
     return Long.parseLong(text(name));

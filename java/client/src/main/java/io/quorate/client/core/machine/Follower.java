@@ -27,14 +27,16 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
   private final Copy.Settings settings;
   private final Runnable onProgress;
 
-  /// The latest head that the copy knows.
+  /// The latest [Head] that the copy knows, which names the machine's latest snapshot.
   private Head.@Nullable Stored head;
 
-  /// The place up to which the log has been passed to the runner.
+  /// The [Place] up to which the log has been passed to the [Runner].
   private Place place = new Place(0, 0, 0, 0, 0, 0);
 
   private Promise<Done> upload = Promise.done();
 
+  /// Creates the follower of the log for one copy of a machine.
+  ///
   /// @param id identifies the copy
   /// @param onProgress runs when [#place] has changed
   Follower(
@@ -66,7 +68,7 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
 
   /// Loads a snapshot, and follows the log from there.
   ///
-  /// @return completes when the machine has loaded it, or a later one
+  /// @return a promise that completes when the machine has loaded that snapshot, or a later one
   Promise<Done> begin(Head.Stored stored) {
     head = stored;
     var start = stored.head().place();
@@ -99,8 +101,8 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
     return loaded;
   }
 
-  /// Loads a later snapshot, because the log after this place is compacted. There must be one,
-  /// because the store compacts only what a snapshot includes.
+  /// Loads a later snapshot, because the log after the given [Place] is compacted. Such a snapshot
+  /// must exist, because the store compacts only what a snapshot includes.
   private Promise<Done> beginAfter(Place compacted) {
     return Head.read(life, requireNonNull(head).created())
         .then(latest ->
@@ -178,10 +180,10 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
     return Promise.failed(why);
   }
 
-  /// The size of the log since the latest snapshot, in steps. A step is the size of that snapshot,
-  /// but at least the configured minimum. When a bundle raises this number, the copy that has
-  /// written the bundle saves a snapshot. So snapshots write no more bytes than the log does. If a
-  /// copy abandons its snapshot, the next step causes a new attempt.
+  /// Returns how much the log has grown since the latest snapshot, in whole steps. A step is the
+  /// size of that snapshot, but at least the configured minimum. When a [Bundle] raises this
+  /// number, the copy that has written the bundle saves a snapshot. So snapshots write no more
+  /// bytes than the log does. If a copy abandons its snapshot, the next step causes a new attempt.
   private long snapshotsDue(Place at) {
     var latest = requireNonNull(head).head();
     long step = Math.max(settings.logBytes(), latest.content().bytes());

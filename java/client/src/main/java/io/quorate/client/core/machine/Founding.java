@@ -20,7 +20,8 @@ import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
 import java.util.Optional;
 
-/// Finds the head of a machine. Creates the group and the head if they are missing.
+/// Finds the [Head] of a machine, which names its type and its latest snapshot. Creates the group
+/// and the head if they are missing.
 final class Founding {
   /// The feature level from which the store protects the log.
   private static final long LEVEL = 9;
@@ -39,6 +40,8 @@ final class Founding {
     this.type = type;
   }
 
+  /// Returns the [Head] of a machine, after creating the group and the head if they are missing.
+  ///
   /// @param protocol the protocol of a new group; empty for the protocol of `default`
   static Promise<Head.Stored> findOrCreate(Task task, String protocol, MachineType<?, ?, ?> type) {
     var founding = new Founding(task, protocol, type);
@@ -69,8 +72,8 @@ final class Founding {
     return why.is(Status.Code.ALREADY_EXISTS) ? Head.find(task) : Promise.failed(why);
   }
 
-  /// Creates the head. The group must have no other keys, because it compacts its whole history for
-  /// the machine.
+  /// Creates the [Head] of a new machine. The group must have no other keys, because its whole
+  /// history is compacted for the machine.
   private Promise<Head.Stored> createHead() {
     var head = Head.ofNew(type.name(), type.version());
     var request =
@@ -94,7 +97,7 @@ final class Founding {
 
   /// Waits until the group has the feature level that protects the log, because a node of 0.8.0
   /// accepts writes before that. A new group has that level within moments, but a new cluster only
-  /// when all its nodes have started. The call also detects an etcd.
+  /// when all its nodes have started. The call also detects that the server is an etcd.
   private static Promise<Done> awaitLevel(Task task) {
     var reached = new Promise<Done>();
     askLevel(task, false, reached);

@@ -8,15 +8,16 @@ import io.quorate.client.core.Task;
 import io.quorate.client.core.recipes.Keys;
 import java.util.Optional;
 
-/// Names the latest snapshot of a machine. A new machine has an empty one at the log's start.
+/// The stored record that names the latest snapshot of a machine. A new machine has an empty
+/// snapshot at the start of its log.
 ///
 /// @param keep the store compacts up to this revision, and no further. It is the revision of the
 ///   previous snapshot, so that a copy which lags a little need not load the latest one
-/// @param place what the snapshot includes
+/// @param place the point in the log up to which the snapshot includes the commands
 record Head(long keep, String type, Place place, Content content) {
   private static final int FORMAT = 1;
 
-  /// The bytes of a snapshot.
+  /// Describes the stored chunks of a snapshot.
   ///
   /// @param writer the copy that has saved it
   /// @param checksum the CRC-32C of all chunks
@@ -24,10 +25,11 @@ record Head(long keep, String type, Place place, Content content) {
     static final Content NONE = new Content(0, 0, 0, 0);
   }
 
-  /// A head as the store has it.
+  /// A [Head] together with the revisions of its key in the store.
   ///
-  /// @param created tells a machine from an earlier one in the same group
-  /// @param modified the revision at which its chunks are read
+  /// @param created the key's create revision, which tells a machine from an earlier one in the
+  ///   same group
+  /// @param modified the key's last revision, at which the snapshot's chunks are read
   record Stored(Head head, long created, long modified) {}
 
   static Head ofNew(String type, int version) {
@@ -36,7 +38,7 @@ record Head(long keep, String type, Place place, Content content) {
 
   ByteString encode() {
     return new Fields()
-        .with("keep", keep) // the store expects it in the first line
+        .with("keep", keep) // the store expects this field in the first line
         .with("format", FORMAT)
         .with("type", type)
         .with("version", place.version())
@@ -52,7 +54,7 @@ record Head(long keep, String type, Place place, Content content) {
         .encode();
   }
 
-  /// Empty if the value is no head of this format.
+  /// Decodes a stored [Head], or returns nothing if the value is not a head of this format.
   static Optional<Stored> decode(KeyValue stored) {
     var in = Fields.of(stored.getValue());
     try {
@@ -76,7 +78,7 @@ record Head(long keep, String type, Place place, Content content) {
     }
   }
 
-  /// Reads the head. Empty if the group has none.
+  /// Reads the machine's [Head] from the store. The result is empty if the group has none.
   static Promise<Optional<Stored>> find(Task task) {
     return task.read(KVGrpc.getRangeMethod(), Keys.single(MachineKeys.HEAD).range().build())
         .then(response ->
@@ -87,7 +89,7 @@ record Head(long keep, String type, Place place, Content content) {
                     .orElseGet(() -> Promise.failed(Stops.unreadable(response.getKvs(0)))));
   }
 
-  /// Reads the head of a machine that exists.
+  /// Reads the [Head] of an existing machine, and fails if that machine has been deleted.
   ///
   /// @param created as in [Stored]
   static Promise<Stored> read(Task task, long created) {

@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Keeps a copy's position in its key while the copy lags. A copy lags if it has not applied all
-/// that the log contained one interval ago. A copy that keeps up writes nothing, and an idle copy
-/// does not even read.
+/// Publishes the position of a machine's copy in the copy's key, for as long as the copy lags. A
+/// copy lags if it has not applied all that the log contained one interval ago. A copy that keeps
+/// up writes nothing, and an idle copy does not even read.
 final class LagReport {
   private static final long INTERVAL = 2 * Loop.SECOND;
 
@@ -21,7 +21,8 @@ final class LagReport {
   private final Supplier<Place> followed;
   private final LongSupplier applied;
 
-  /// The last entry that was sent, and whether the key is known to hold it.
+  /// The last [CopyEntry] that was sent to the store, and whether the copy's key is known to hold
+  /// it.
   private CopyEntry entry;
 
   private boolean isStored = true;
@@ -32,8 +33,10 @@ final class LagReport {
 
   private long length;
 
-  /// @param followed how far the copy has got the log
-  /// @param applied the position of its machine
+  /// Creates the reporter for one copy of a machine.
+  ///
+  /// @param followed returns how far the copy has received the log
+  /// @param applied returns the position of the last command that the copy's machine has applied
   LagReport(
       Task life,
       RegisteredKey key,
@@ -50,7 +53,8 @@ final class LagReport {
     this.got = followed.get();
   }
 
-  /// Starts the checks. Called when the copy has caught up with the log.
+  /// Starts the periodic checks whether the copy lags. Called when the copy has caught up with the
+  /// log.
   void begin() {
     report(false).whenEnded(this::checkLater);
   }

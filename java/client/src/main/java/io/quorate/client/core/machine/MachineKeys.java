@@ -10,7 +10,8 @@ import java.util.Locale;
 final class MachineKeys {
   private static final String PREFIX = "quorate/machine/";
 
-  /// The key of the head. The store knows this key too, and protects the log while it exists.
+  /// The key of the machine's [Head]. The store knows this key too, and protects the log while the
+  /// key exists.
   static final ByteString HEAD = key("head");
 
   static final ByteString LOG = key("log");
@@ -18,7 +19,7 @@ final class MachineKeys {
   static final ByteString POSITION = key("position");
 
   /// The range that a copy watches. It has no key but [#HEAD] and [#LOG], so that the watch gets no
-  /// chunks.
+  /// chunks of snapshots.
   static final Keys FOLLOWED = new Keys(HEAD, key("log\0"));
 
   static final ByteString COPY_PREFIX = key("copies/");
@@ -35,8 +36,8 @@ final class MachineKeys {
     return key("copies/" + Long.toHexString(id));
   }
 
-  /// The start of the keys of a snapshot's chunks. Snapshots sort by the number of bundles that
-  /// they include.
+  /// Returns the common prefix of the keys of a snapshot's chunks. Snapshots sort by the number of
+  /// bundles that they include.
   private static String snapshot(long bundles) {
     return String.format(Locale.ROOT, "snapshot/%019d-", bundles);
   }
@@ -45,7 +46,8 @@ final class MachineKeys {
     return key(snapshot(bundles) + String.format(Locale.ROOT, "%x/%07d", writer, number));
   }
 
-  /// The chunks of all snapshots that include at least `from` bundles, and fewer than `to`.
+  /// Returns a request that deletes the chunks of all snapshots that include at least `from`
+  /// bundles, and fewer than `to`.
   static DeleteRangeRequest chunksBetween(long from, long to) {
     return DeleteRangeRequest.newBuilder()
         .setKey(key(snapshot(from)))

@@ -27,11 +27,17 @@ public record MachineStatus(
   /// @param position the number of commands that it includes
   public record Snapshot(int version, long position, long bytes) {}
 
-  /// @param version the highest one that its code supports; 0 if its key is unreadable
+  /// A running copy of the machine, as its key describes it.
+  ///
+  /// @param version the highest version of the machine that its code supports; 0 if its key is
+  ///   unreadable
   /// @param host its host and process; empty if its key is unreadable or lacks them
-  /// @param position the position of the log while the copy keeps up; empty without a host
+  /// @param position the copy's position, which is that of the log while the copy keeps up; empty
+  ///   if `host` is empty
   public record RunningCopy(String id, int version, String host, OptionalLong position) {}
 
+  /// Builds the status of a machine from the keys of its group.
+  ///
   /// @param head the value of [#HEAD_KEY]
   /// @param bundles the version of [#LOG_KEY]
   /// @param report the value of [#POSITION_KEY]; empty if it is missing
@@ -58,7 +64,7 @@ public record MachineStatus(
         return new Position(report.number("position"), report.number("bundles") >= bundles);
       }
     } catch (NumberFormatException e) {
-      // Without a report, only the snapshot has a position.
+      // There is no readable report of the log's position, so the snapshot's position is used.
     }
     return new Position(ofSnapshot.position(), ofSnapshot.bundles() >= bundles);
   }
@@ -73,7 +79,8 @@ public record MachineStatus(
         key.substring(COPIES_PREFIX.length()), entry.version(), entry.host(), position);
   }
 
-  /// The commands that a copy has not applied; empty if its position is not known.
+  /// Returns the number of commands that a copy has not applied yet, or nothing if its position is
+  /// not known.
   public OptionalLong lagOf(RunningCopy copy) {
     return copy.position.stream().map(position -> Math.max(0, log.commands - position)).findFirst();
   }

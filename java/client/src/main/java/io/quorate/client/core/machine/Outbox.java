@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the commands of a copy. One bundle is under way at a time, until the copy has applied it.
-/// That keeps the commands in order, and the next bundle takes all that have come meanwhile.
+/// Sends the commands of a machine's copy to the log. Only one [Bundle] is under way at a time,
+/// until the copy has applied it. That keeps the commands in order, and the next bundle takes all
+/// commands that have arrived meanwhile.
 final class Outbox<A extends @Nullable Object> {
   private static final long MAX_WAITING_BYTES = 64 << 20;
 
-  /// The memory of a waiting command, beside its bytes.
+  /// The memory that a waiting command takes in addition to its own bytes.
   private static final int OVERHEAD_BYTES = 200;
 
   private static final CallError FULL =
@@ -65,7 +66,7 @@ final class Outbox<A extends @Nullable Object> {
   private final class Flight {
     final List<Waiting> commands = new ArrayList<>();
 
-    /// 0 until the store has answered.
+    /// The revision at which the bundle was stored; 0 until the store has answered.
     long revision;
 
     /// Whether the copy has received this bundle from the log.
@@ -99,7 +100,8 @@ final class Outbox<A extends @Nullable Object> {
     planNext();
   }
 
-  /// Sends in a later step of the loop, so that a burst of commands shares a bundle.
+  /// Schedules the next [Bundle] for a later step of the event loop, so that a burst of commands
+  /// shares one bundle.
   private void planNext() {
     if (flight == null && !isPlanned && (version > 0 || !waiting.isEmpty())) {
       isPlanned = true;

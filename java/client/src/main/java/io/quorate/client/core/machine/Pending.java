@@ -7,7 +7,7 @@ public final class Pending {
   private final Reply<?> reply;
   private final long deadline;
 
-  /// The effect that the caller is told if the call fails at this moment.
+  /// The effect that is reported to the caller if the call fails at this moment.
   private CallError.Effect effect = CallError.Effect.NONE;
 
   Pending(Reply<?> reply, long deadline) {
@@ -31,7 +31,7 @@ public final class Pending {
     effect = now;
   }
 
-  /// Ends the wait. A command that was not sent yet is never sent.
+  /// Fails the call, which ends the caller's wait. A command that was not sent yet is never sent.
   public void fail(CallError why) {
     reply.fail(why.with(effect));
   }

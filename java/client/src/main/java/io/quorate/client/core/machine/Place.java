@@ -2,7 +2,8 @@ package io.quorate.client.core.machine;
 
 import io.quorate.api.mvcc.KeyValue;
 
-/// A place in the log, after a bundle. All copies compute the same one.
+/// A point in a machine's log, directly after a [Bundle]. All copies compute the same values for
+/// it.
 ///
 /// @param revision the store's revision of that bundle
 /// @param bundles the bundles so far, which is the version of the log's key
@@ -11,7 +12,7 @@ import io.quorate.api.mvcc.KeyValue;
 /// @param version the machine's version
 /// @param logBytes the size of all bundles so far
 record Place(long revision, long bundles, long position, long millis, int version, long logBytes) {
-  /// What a bundle costs the store, beside its value.
+  /// The space that a bundle takes in the store in addition to its value.
   private static final int OVERHEAD_BYTES = 100;
 
   Place after(Bundle bundle, KeyValue stored) {

@@ -22,7 +22,8 @@ final class PositionReport {
 
   private final Task life;
 
-  /// The place after the latest bundle, if this copy has written it and has not reported it.
+  /// The [Place] after the latest bundle, if this copy has written that bundle and has not reported
+  /// it yet; otherwise null.
   private @Nullable Place unreported;
 
   private Promise<Done> sending = Promise.done();
@@ -39,7 +40,7 @@ final class PositionReport {
     life.after(INTERVAL, () -> send().whenEnded(this::keepReporting));
   }
 
-  /// Reports at once, for a copy that closes.
+  /// Sends the pending report of the log's position at once, because the copy is closing.
   ///
   /// @return whether all reports have ended
   boolean flush() {
@@ -76,8 +77,8 @@ final class PositionReport {
             .setTarget(Compare.CompareTarget.VALUE)
             .setResult(Compare.CompareResult.GREATER)
             .setValue(value);
-    // The report is stored only if the log exists, because a new group of the same name must stay
-    // empty, or no machine could be created in it.
+    // The report is stored only if the log exists. A new group of the same name must stay empty,
+    // because no machine could be created in it otherwise.
     var hasThisLog =
         Compare.newBuilder()
             .setKey(MachineKeys.LOG)

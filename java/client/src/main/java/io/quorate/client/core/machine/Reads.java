@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// Holds each read back until the copy is recent enough for its level. Linearizable reads share one
 /// request that asks the store for the number of bundles in the log.
 final class Reads {
-  /// @param run passes the read to the machine, behind all bundles that the copy has got
+  /// A read of the machine that waits until the copy is recent enough.
+  ///
+  /// @param run passes the read to the machine, behind all bundles that the copy has received
   record Read(ReadLevel level, Pending call, Runnable run) {}
 
   private record Behind(Read read, long bundles) {}
 
-  /// Says that the log had at most this many bundles at this time.
+  /// A confirmation from the store that the log had at most the given number of bundles at the
+  /// given time.
   private record Confirmed(long bundles, Instants time) {}
 
   private static final RangeRequest LENGTH =
@@ -38,7 +41,9 @@ final class Reads {
   private @Nullable Confirmed confirmed;
   private boolean isAsking;
 
-  /// @param followed how far the copy has got the log
+  /// Creates the queue of reads for one copy of a machine.
+  ///
+  /// @param followed returns how far the copy has received the log
   Reads(Task life, Deadlines deadlines, Supplier<Place> followed) {
     this.life = life;
     this.deadlines = deadlines;

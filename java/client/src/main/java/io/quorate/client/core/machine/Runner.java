@@ -23,8 +23,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the user's code and the temporary files, on the copy's thread. Its methods are for the
-/// loop, and their work runs in the order of the calls.
+/// Runs the user's code and all access to temporary files on the copy's own thread. The methods are
+/// called on the client's event loop, and their work runs in the order of the calls.
 final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -37,16 +37,17 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private final MachineType<M, C, A> type;
   private final CopyThread thread;
 
-  /// Once this is set, the machine is not used again, because a failure may have left it half
-  /// changed.
+  /// Whether the runner has stopped. After that, the machine is not used again, because a failure
+  /// may have left it half changed.
   private volatile boolean isStopped;
 
-  /// The last command that was applied, and the version then. Any thread may read them.
+  /// The position of the last command that was applied, and the machine's version at that point.
+  /// Any thread may read these fields.
   private volatile long position;
 
   private volatile int version;
 
-  // Only on the copy's thread
+  // The fields below are used only on the copy's thread.
   private @Nullable M machine;
   private final Set<CopyThread.TemporaryFile> files = new LinkedHashSet<>();
 
@@ -64,13 +65,16 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
     return version;
   }
 
-  /// Runs work that does not change the machine. If it throws, only the result fails.
+  /// Runs work that does not change the machine. If the work throws, the returned promise fails,
+  /// but the copy continues.
   ///
   /// @param step what the work does, as in [Stops#threw]
   <T> Promise<T> attempt(String step, Work<T> work) {
     return run(() -> step, work, false);
   }
 
+  /// Runs work on the copy's thread, and reports its result on the event loop.
+  ///
   /// @param isVital whether a failure stops the copy
   private <T> Promise<T> run(Supplier<String> step, Work<T> work, boolean isVital) {
     var result = new Promise<T>();
@@ -92,6 +96,8 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
     return result;
   }
 
+  /// Applies the commands of a [Bundle] to the machine.
+  ///
   /// @param after the place after the bundle
   /// @param replies one for each command, or none
   Promise<Done> apply(Bundle bundle, Place after, List<Reply<A>> replies) {
@@ -137,12 +143,12 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
 
   /// Replaces the machine by a new one.
   ///
-  /// @param snapshot its state; null for the initial one
+  /// @param snapshot the state of the new machine; null for the initial state
   Promise<Done> load(Place place, CopyThread.@Nullable TemporaryFile snapshot) {
     return run(
         () -> snapshot == null ? "begin" : "load its snapshot of command " + place.position(),
         () -> {
-          discardMachine(); // first, so that the heap never holds two states
+          discardMachine(); // discarded first, so that the heap never holds two states
           var created = type.create();
           machine = created;
           created.onVersion(place.version());
@@ -156,8 +162,8 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
         true);
   }
 
-  /// Loads a snapshot, and fails if the machine leaves bytes unread. They are a part of the state
-  /// that this copy would lack.
+  /// Loads a snapshot, and fails if the machine leaves bytes unread. Those bytes are a part of the
+  /// state that this copy would lack.
   private void loadWhole(M into, CopyThread.TemporaryFile snapshot) throws IOException {
     var in =
         new BufferedInputStream(snapshot.input(), BUFFER_BYTES) {

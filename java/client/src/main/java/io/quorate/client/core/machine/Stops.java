@@ -45,6 +45,8 @@ final class Stops {
     return CallError.refused(Status.FAILED_PRECONDITION, why);
   }
 
+  /// Returns the error for an exception from the machine's code.
+  ///
   /// @param step what the user's code was to do, such as "apply command 7"
   static CallError threw(String step, Throwable cause) {
     return CallError.refused(

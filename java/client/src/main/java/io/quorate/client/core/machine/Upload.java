@@ -13,8 +13,9 @@ import io.quorate.client.core.Task;
 import java.io.InputStream;
 import java.util.zip.CRC32C;
 
-/// Stores a snapshot, one chunk at a time. Then one transaction moves the head to it, and deletes
-/// all older chunks. Until then no copy uses it, so an abandoned attempt does no harm.
+/// Stores a snapshot, one chunk at a time. Then one transaction points the machine's [Head] at the
+/// snapshot, and deletes all older chunks. Until then no copy uses the snapshot, so an abandoned
+/// attempt does no harm.
 final class Upload {
   private final Task task;
   private final Runner<?, ?, ?> runner;
@@ -27,8 +28,10 @@ final class Upload {
   private int chunks;
   private long bytes;
 
+  /// Prepares the upload of one snapshot.
+  ///
   /// @param base any head of the machine
-  /// @param place the last bundle that the runner has got
+  /// @param place the place after the last bundle that the runner has received
   Upload(
       Task task,
       Runner<?, ?, ?> runner,
@@ -76,8 +79,9 @@ final class Upload {
     return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getPutMethod(), put).start();
   }
 
-  /// Moves the head to this snapshot, unless it already names one that is at least as recent. A
-  /// later snapshot may have deleted these chunks.
+  /// Points the machine's [Head] at this snapshot, unless the head already names one that is at
+  /// least as recent. That check is needed because a later snapshot may have deleted this one's
+  /// chunks.
   private Promise<Done> publish() {
     return Head.read(task, base.created())
         .then(current -> {

@@ -15,10 +15,11 @@ import java.util.function.IntSupplier;
 /// the copy checks regularly whether all other copies support a higher one too, and then raises the
 /// version.
 ///
-/// A copy with older code may register too late to prevent the raise. It then stops when it reaches
-/// the raise in the log.
+/// A copy with older code may register too late to keep the version from rising. It then stops when
+/// it reaches the version change in the log.
 final class Versions {
-  /// The lease of a copy's key. A crashed copy keeps the version from rising for this time.
+  /// The time to live of the lease on a copy's key. A crashed copy keeps the version from rising
+  /// for this time.
   private static final long LEASE_SECONDS = 10;
 
   private static final long CHECK_INTERVAL = Loop.SECOND;
@@ -28,7 +29,9 @@ final class Versions {
   private final IntSupplier current;
   private final IntConsumer raise;
 
-  /// @param current the machine's version
+  /// Creates the version check for one copy of a machine.
+  ///
+  /// @param current returns the machine's current version
   Versions(Task life, int highest, IntSupplier current, IntConsumer raise) {
     this.life = life;
     this.highest = highest;

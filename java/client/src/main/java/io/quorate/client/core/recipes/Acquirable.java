@@ -8,9 +8,9 @@ import java.util.Optional;
 /// A lock, election or semaphore.
 public interface Acquirable {
 
-  /// The key that an attempt puts.
+  /// The value and the lease of the key that a client puts when it tries to acquire a lock.
   ///
-  /// @param value for others to read
+  /// @param value the key's value, for other clients to read
   /// @param leaseSeconds time after which the key of a lost program is deleted
   record Claim(ByteString value, long leaseSeconds) {}
 

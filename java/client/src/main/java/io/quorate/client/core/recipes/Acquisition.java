@@ -26,6 +26,8 @@ public final class Acquisition {
   private final Function<Task, Promise<Boolean>> waitsLonger;
   private final Promise<Optional<Hold>> result = new Promise<>();
 
+  /// Prepares one wait for a lock.
+  ///
   /// @param until the end of the wait for other holders
   /// @param waitsLonger is asked at `until` whether to keep waiting
   Acquisition(
@@ -66,7 +68,8 @@ public final class Acquisition {
         .handle(lease -> new Round(lease).enter(), result::fail);
   }
 
-  /// The wait of one key.
+  /// The wait of one key in the lock's queue. If that key or its lease is lost, a new round begins
+  /// with a new key.
   private final class Round {
     private final Task round = task.child();
     private final OwnedKey own;
@@ -138,7 +141,8 @@ public final class Acquisition {
     }
   }
 
-  /// Ends a wait without the lock: when its key is deleted, but no later than the deadline.
+  /// Ends a wait that did not get the lock. The result completes when the waiter's key is deleted,
+  /// but no later than the deadline.
   static void giveUp(Task task, Promise<Done> deletion, Promise<Optional<Hold>> result) {
     var waiting = task.child();
     waiting.sleep(task.deadline() - task.now()).whenEnded(() -> result.complete(Optional.empty()));

@@ -46,7 +46,8 @@ public final class BufferedTransaction {
     final Map<Keys, RangeResponse> reads = new LinkedHashMap<>();
     final Map<ByteString, RequestOp> writes = new LinkedHashMap<>();
 
-    /// All reads are at the revision of the first one; 0 before it.
+    /// The revision of the first read in this group, at which all later reads are made too; 0
+    /// before the first read.
     long revision;
 
     /// The number of the group from which the reads came; 0 for the group `default`.
@@ -80,10 +81,13 @@ public final class BufferedTransaction {
     }
   }
 
-  /// @param number the number of the commit
+  /// A reservation of keys that this transaction holds in some groups.
+  ///
+  /// @param number the session's sequence number, which the commit will use
   private record Reservation(NumberedWrite number, List<String> groups) {}
 
-  /// The parts by the name of their group. The first group decides the transaction.
+  /// The transaction's reads and writes in each group, by the name of the group. The first group
+  /// decides the transaction.
   private final NavigableMap<String, Part> parts = new TreeMap<>();
 
   private @Nullable Reservation reservation;
@@ -114,6 +118,8 @@ public final class BufferedTransaction {
         });
   }
 
+  /// Buffers a write until the commit.
+  ///
   /// @param write a put or a delete of the key
   public void write(String group, ByteString key, RequestOp write) {
     part(group).writes.put(key, write);
@@ -145,7 +151,7 @@ public final class BufferedTransaction {
           reserved.handle(
               response ->
                   reservation = new Reservation(number, List.copyOf(earlier.parts.keySet())),
-              why -> number.end()); // the cluster releases what was reserved
+              why -> number.end()); // the cluster itself releases whatever was reserved
           return reserved.ended();
         });
   }
@@ -175,7 +181,9 @@ public final class BufferedTransaction {
     return release(task).then(done -> commit(task));
   }
 
-  /// @return false after a conflict
+  /// Commits the transaction.
+  ///
+  /// @return false if it was not committed because of a conflict
   public Promise<Boolean> commit(Task task) {
     for (var each : parts.entrySet()) {
       var history = each.getValue().history;
@@ -234,7 +242,8 @@ public final class BufferedTransaction {
     var all = new TreeMap<>(parts);
     held.groups.forEach(group -> all.putIfAbsent(group, new Part()));
     if (!all.firstKey().equals(held.groups.get(0))) {
-      return Promise.of(false); // another group has to decide: reserve again
+      // the deciding group has changed, so the keys must be reserved again
+      return Promise.of(false);
     }
     var request = request(all);
     var response =

@@ -56,7 +56,7 @@ public final class Changes {
   /// Reads a range now and after each change, until the task is cancelled. After a failure, it
   /// pauses and reads again.
   ///
-  /// @param reaction the next read waits for its result
+  /// @param reaction handles each response. The next read waits for its result
   public static void follow(
       Task task,
       RangeRequest read,

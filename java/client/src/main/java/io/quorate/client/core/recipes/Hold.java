@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A lock, permit or leadership that the client holds.
 public final class Hold {
-  /// The key of a hold is watched only after this time, because most locks are released sooner.
+  /// The delay before the client begins to watch the key of a held lock. Most locks are released
+  /// sooner, and so need no watch.
   private static final long WATCH_AFTER = 100 * Loop.MILLISECOND;
 
   private final OwnedKey own;
@@ -54,7 +55,8 @@ public final class Hold {
     core.onDismissal(holding, why -> lose());
   }
 
-  /// Sets the listener, in the turn of the loop in which the lock was acquired.
+  /// Sets the listener for doubt about the lock and for its loss. Must be called in the same turn
+  /// of the event loop in which the lock was acquired.
   public void listen(TrustedLease.User holder) {
     listener = holder;
     if (isOver) {
@@ -77,7 +79,8 @@ public final class Hold {
     return own.lease();
   }
 
-  /// Whether it is still held, on a lease that is trusted. Any thread may ask.
+  /// Whether the lock is still held, on a lease that has certainly not expired. Any thread may call
+  /// this method.
   public boolean isHeld() {
     return !isOver && own.lease().isTrusted();
   }
@@ -111,7 +114,7 @@ public final class Hold {
     if (isOver) {
       return Promise.of(TxnResponse.getDefaultInstance());
     }
-    // A stale read could show a lost lock as held.
+    // The transaction is made linearizable, because a stale read could show a lost lock as held.
     var linearizable = task.with(task.view().reading(ReadLevel.LINEARIZABLE));
     return KeyValueCalls.txn(linearizable, fenced(operation))
         .map(response -> {

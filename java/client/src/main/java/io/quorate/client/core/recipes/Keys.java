@@ -15,7 +15,9 @@ public record Keys(ByteString key, ByteString end) {
     return new Keys(key, ByteString.EMPTY);
   }
 
-  /// @param directory ends with a slash
+  /// Returns the range of all keys in a directory.
+  ///
+  /// @param directory a prefix that ends with a slash
   static Keys below(String directory) {
     return between(directory, directory.substring(0, directory.length() - 1) + (char) ('/' + 1));
   }
@@ -28,7 +30,7 @@ public record Keys(ByteString key, ByteString end) {
     return RangeRequest.newBuilder().setKey(key).setRangeEnd(end);
   }
 
-  /// Reads the key that was created first.
+  /// Returns a request that reads the key of this range that was created first.
   public RangeRequest oldest() {
     return range()
         .setSortTarget(RangeRequest.SortTarget.CREATE)
@@ -48,6 +50,8 @@ public record Keys(ByteString key, ByteString end) {
     return changesAfter(revision).addFilters(WatchCreateRequest.FilterType.NOPUT);
   }
 
+  /// Returns a comparison that holds if a key has the given create revision.
+  ///
   /// @param revision 0 for a key that does not exist
   static Compare isCreatedAt(ByteString key, long revision) {
     return Compare.newBuilder()

@@ -15,8 +15,8 @@ public record LockQueue(String directory, boolean isShared) implements Acquirabl
 
   private static final String ELECTIONS = "quorate/election/";
 
-  /// The keys of shared attempts begin with this. It sorts after all keys of exclusive ones, which
-  /// begin with a hexadecimal digit, as the keys of etcd's clients do.
+  /// The prefix of the keys of attempts to get a shared lock. It sorts after the keys of all
+  /// exclusive attempts, which begin with a hexadecimal digit, as the keys of etcd's clients do.
   private static final String SHARED = "read-";
 
   public static LockQueue ofLock(String name, boolean isShared) {
@@ -43,7 +43,7 @@ public record LockQueue(String directory, boolean isShared) implements Acquirabl
     return encoded.replace("%2F", "/").replace("%25", "%");
   }
 
-  /// Whether a key belongs to a shared attempt.
+  /// Whether a key in a lock's queue belongs to an attempt to get the lock in shared mode.
   public static boolean isSharedKey(String key) {
     return key.startsWith(SHARED, key.lastIndexOf('/') + 1);
   }
@@ -52,12 +52,13 @@ public record LockQueue(String directory, boolean isShared) implements Acquirabl
     return isShared ? directory + SHARED : directory;
   }
 
-  /// The keys that an attempt waits for if they are older.
+  /// Returns the range of the keys that can block an attempt. The attempt waits for those of them
+  /// that are older than its own key.
   Keys blockers() {
     return isShared ? Keys.between(directory, directory + SHARED) : Keys.below(directory);
   }
 
-  /// Reads the oldest key.
+  /// Returns a request that reads the oldest key in the queue.
   public RangeRequest head() {
     return Keys.below(directory).oldest();
   }

@@ -11,7 +11,7 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 
-/// A queue in which the client waits for an answer of a node. Only Quorate has this service.
+/// Waits in the queue of a lock by a call that a node holds open. Only Quorate has this service.
 ///
 /// The client cannot tell a node that waits from one that has failed, so each request waits for a
 /// short time only.

@@ -26,7 +26,7 @@ final class OwnedKey implements TrustedLease.User {
   private final TrustedLease lease;
   private final ByteString key;
 
-  /// The number in the key; 0 if the program has named the key.
+  /// The number in the key's generated name; 0 if the program has named the key.
   private final int number;
 
   private TrustedLease.User owner = () -> {};
@@ -78,6 +78,8 @@ final class OwnedKey implements TrustedLease.User {
     created = revision;
   }
 
+  /// Hands the key over to a new owner.
+  ///
   /// @param next receives the events of the lease from now on
   void passTo(TrustedLease.User next) {
     owner = next;
@@ -102,7 +104,8 @@ final class OwnedKey implements TrustedLease.User {
     return PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease.id()).build();
   }
 
-  /// Creates the key unless it exists. [#createRevision] reads the response.
+  /// Returns a transaction that creates the key unless it exists. [#createRevision] reads the
+  /// response.
   TxnRequest putIfAbsent(ByteString value) {
     var read = Keys.operation(Keys.single(key).range().setKeysOnly(true));
     return TxnRequest.newBuilder()
@@ -112,6 +115,8 @@ final class OwnedKey implements TrustedLease.User {
         .build();
   }
 
+  /// Returns the key's create revision from the response to [#putIfAbsent].
+  ///
   /// @param revision the revision of the outermost transaction
   static long createRevision(TxnResponse response, long revision) {
     return response.getSucceeded()
@@ -211,8 +216,8 @@ final class OwnedKey implements TrustedLease.User {
     lease.leave(this);
   }
 
-  /// Deletes the key on a condition, because a deletion that arrives late must not delete a later
-  /// key of the same name.
+  /// Deletes the key only if it still belongs to this object, because a deletion that arrives late
+  /// must not delete a later key of the same name.
   private Promise<Done> delete(Task task) {
     var isOurs = created > 0 && !mayReappear ? Keys.isCreatedAt(key, created) : isOnLease();
     var deletion = DeleteRangeRequest.newBuilder().setKey(key);
@@ -229,7 +234,7 @@ final class OwnedKey implements TrustedLease.User {
         });
   }
 
-  /// Whether its release has shown that somebody else had deleted it.
+  /// Whether the release of the key has shown that somebody else had already deleted it.
   boolean wasMissing() {
     return wasMissing;
   }

@@ -54,10 +54,10 @@ public final class Permits implements Acquirable {
               result::fail);
     }
 
-    /// Whether to keep waiting for the turn after the caller's time limit. That is worthwhile while
-    /// a permit is free, because the clients ahead in the queue then need the turn only for a
-    /// moment. One of them may have crashed, so this additional wait ends before the task's
-    /// deadline.
+    /// Whether to keep waiting for the semaphore's *turn* after the caller's time limit. The turn
+    /// is the lock that a client needs to take a permit. Waiting is worthwhile while a permit is
+    /// free, because the clients ahead in the queue then need the turn only for a moment. One of
+    /// them may have crashed, so this additional wait ends before the task's deadline.
     private Promise<Boolean> isTurnNear(Task round) {
       boolean hasTime = task.now() < task.deadline() - (task.deadline() - until) / 4;
       return hasTime ? count(round).map(found -> found.getCount() < permits) : Promise.of(false);

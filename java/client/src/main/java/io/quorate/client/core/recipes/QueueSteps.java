@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.quorate.client.core.Promise;
 import org.jspecify.annotations.Nullable;
 
-/// How a key gets to the first place of its queue.
+/// The steps with which a client's key enters the queue of a lock, and waits until it is first.
 interface QueueSteps {
 
-  /// The place of a key.
+  /// The position of a key in the queue of a lock.
   ///
   /// @param token the create revision of the key; 0 if it does not exist
   /// @param isFirst whether the key need not wait any longer
@@ -20,6 +20,6 @@ interface QueueSteps {
   /// @param until the time up to which it may wait for the first place
   Promise<Place> enter(ByteString value, long until);
 
-  /// Waits until the place may have changed, or until a time.
+  /// Waits until the key's position in the queue may have changed, or until the given time.
   Promise<Place> await(Place last, long until);
 }

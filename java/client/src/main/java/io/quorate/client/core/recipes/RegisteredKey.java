@@ -11,7 +11,8 @@ import io.quorate.client.core.TrustedLease;
 import io.quorate.client.core.View;
 import org.jspecify.annotations.Nullable;
 
-/// A key that exists while the program runs. It returns after a deletion or the loss of its lease.
+/// A key that exists while the program runs. The client stores it again after a deletion or the
+/// loss of its lease.
 public final class RegisteredKey implements TrustedLease.User {
   private static final long PAUSE = Loop.SECOND / 5;
 
@@ -26,8 +27,8 @@ public final class RegisteredKey implements TrustedLease.User {
   private ByteString value;
   private @Nullable Stored stored;
 
-  /// The deletion after the last put that failed or was cancelled. Such a put may have been
-  /// applied.
+  /// The deletion that undoes the last put that failed or was cancelled. It is needed because such
+  /// a put may still have been applied.
   private Promise<Done> undoing = Promise.done();
 
   /// What happens to the key when the JVM begins to shut down.
@@ -49,8 +50,8 @@ public final class RegisteredKey implements TrustedLease.User {
     this.life = task.core().begin(view.inBackground()).endless();
   }
 
-  /// Stores the key. After a failure, a key that was stored all the same is deleted in the
-  /// background.
+  /// Stores the key and keeps it registered. If the put fails but has stored the key anyway, the
+  /// key is deleted in the background.
   public static Promise<RegisteredKey> begin(
       Task task, ByteString key, Acquirable.Claim claim, AtExit atExit) {
     var registered = new RegisteredKey(task, key, claim, atExit);
@@ -67,7 +68,8 @@ public final class RegisteredKey implements TrustedLease.User {
         .lease(task, leaseSeconds)
         .then(lease -> {
           if (lease.keys().contains(key)) {
-            lease.retire(); // only the lease shows which registration has stored a key
+            // a new lease is needed, because only the lease shows which registration stored a key
+            lease.retire();
             return store(task);
           }
           var own = OwnedKey.named(view, lease, key);

@@ -16,6 +16,8 @@ public final class TransactionRetries {
   private final long start;
   private int conflicts;
 
+  /// Starts to count the conflicts of one transaction.
+  ///
   /// @param start the time at which the first attempt began
   public TransactionRetries(long start) {
     this.start = start;

@@ -12,7 +12,8 @@ import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.Task;
 import java.util.List;
 
-/// A queue whose keys the client watches itself, as etcd requires it.
+/// Waits in the queue of a lock by watching its keys. An etcd server requires this, because it has
+/// no queue service.
 record WatchedQueue(Task task, OwnedKey own, Keys blockers) implements QueueSteps {
 
   /// Creates the key, and then reads the queue. That is a separate call, because every replica runs
@@ -37,11 +38,11 @@ record WatchedQueue(Task task, OwnedKey own, Keys blockers) implements QueueStep
         .then(revision -> find(last.token(), revision));
   }
 
-  /// Reads the key and its predecessor in one transaction, because a key that has gone holds no
-  /// lock.
+  /// Reads the key and its predecessor in one transaction, because a key that has been deleted
+  /// holds no lock, even if it has no predecessor.
   ///
-  /// Earlier keys can only disappear. So any later state shows whether the key is the first, and
-  /// the node that answers need not ask the leader.
+  /// Older keys can only disappear from the queue. So any later state shows whether the key is the
+  /// first, and the node that answers need not ask the leader.
   ///
   /// @param seen a revision that the state must contain; 0 for the current state
   private Promise<Place> find(long token, long seen) {
