@@ -23,17 +23,17 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Ends the transactions that the surviving replica of a group without a quorum knows, before a
-/// recovery deletes that group. After the deletion, the group's decisions and prepares would be
-/// void.
+/// Ends the open transactions of a group that has lost its quorum, as far as its surviving replica
+/// knows them, before a recovery deletes that group. After the deletion, the group's decisions and
+/// prepares would be void.
 ///
 /// Each step only follows a coordinator's decision, so it does no harm if the group gets its quorum
 /// back.
 public final class LastTransactions {
   /// The remaining replicas of another group that has no quorum.
   ///
-  /// @param here null if this node has none
-  /// @param elsewhere each reaches one of the other replicas
+  /// @param here the replica on this node; null if this node has none
+  /// @param elsewhere a forwarder to each of the replicas on other nodes
   public record Survivors(@Nullable ServedGroup here, List<Forwarder> elsewhere) {}
 
   private final ServedGroup own;
@@ -43,8 +43,10 @@ public final class LastTransactions {
   private final Map<TransactionId, Request.Txn> committed = new TreeMap<>();
   private @Nullable RpcError error;
 
-  /// @param lost gives the survivors of a group by its number; null if the group has a quorum, or
-  ///   is deleted
+  /// Prepares to end the open transactions of the group `own`.
+  ///
+  /// @param lost returns the surviving replicas of the group with a given number, or null if that
+  ///   group has a quorum or is deleted
   public LastTransactions(
       ServedGroup own,
       GroupRegistry groups,
@@ -56,6 +58,9 @@ public final class LastTransactions {
     this.lost = lost;
   }
 
+  /// Delivers the group's commit decisions to their participants, and learns the decisions on the
+  /// transactions that the group has prepared.
+  ///
   /// @param transactions the transactions of the surviving replica
   /// @param then takes the writes of the prepared transactions that are committed
   public void end(
@@ -81,10 +86,10 @@ public final class LastTransactions {
         });
   }
 
-  /// Delivers a commit decision to a participant. If the participant has no quorum either, this
-  /// fails, because it needs the decision for its own recovery and must be recovered first. A
-  /// coordinator's name sorts before the names of its participants, so two groups never wait for
-  /// each other.
+  /// Delivers a commit decision to a participant. The delivery fails if the participant has no
+  /// quorum either, because the participant needs the decision for its own recovery and must be
+  /// recovered first. A coordinator's name sorts before the names of its participants, so two
+  /// groups never wait for each other.
   private void deliver(Committed decision, PreparedGroup prepared, Runnable done) {
     int number = prepared.group();
     if (lost.apply(number) != null) {

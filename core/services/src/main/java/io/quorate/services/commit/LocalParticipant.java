@@ -24,12 +24,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Takes the steps of transactions in a group that has a replica on this node.
+/// Executes the steps of transactions in a group that has a replica on this node.
 ///
-/// @param isAbandoned whether the client has gone; any thread may ask
+/// @param isAbandoned reports whether the client has gone; may be called on any thread
 record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implements Participant {
-  /// How long the listing of open transactions waits for a barrier. A group without a leader would
-  /// never pass it.
+  /// How long the listing of open transactions waits for a read barrier. The wait is limited
+  /// because a group without a leader would never pass the barrier.
   private static final long BARRIER_PATIENCE_NANOS = 2_000_000_000;
 
   LocalParticipant(ServedGroup group) {
@@ -153,9 +153,10 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
         Caller.NODE, group, step.id(), step.acknowledged(), Callback.of(then, call::onFailure));
   }
 
-  /// Answers which of the prepares this group still holds. A participant forgets a transaction when
-  /// it ends. So it has followed the decision if it no longer holds the prepare that the decision
-  /// names.
+  /// Reports which of the given prepares this group still holds, so that the coordinator learns
+  /// which of its decisions the group has applied. A participant forgets a transaction when the
+  /// transaction ends, so it has applied a decision if it no longer holds the prepare that the
+  /// decision names.
   private Outcome findHeld(List<Step.Decided> prepares) {
     var answers = new WireWriter(prepares.size());
     for (var each : prepares) {

@@ -24,6 +24,8 @@ record OpenTransactions(List<Held> held, List<TransactionId> committed) {
   /// The maximum number of a transaction's keys that are listed for each group.
   private static final int MAX_LISTED_KEYS = 20;
 
+  /// A transaction that has locked keys in the group.
+  ///
   /// @param acknowledged see [Holding#acknowledged]
   /// @param keys the first keys that the transaction will write, or has reserved
   record Held(TransactionId id, long acknowledged, List<Bytes> keys) {

@@ -12,7 +12,8 @@ import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
 import java.util.function.Consumer;
 
-/// A group in a transaction, with or without a replica on this node.
+/// A group that takes part in a transaction across groups. This node may or may not have a replica
+/// of it.
 sealed interface Participant permits LocalParticipant, RemoteParticipant {
   int number();
 
@@ -20,14 +21,17 @@ sealed interface Participant permits LocalParticipant, RemoteParticipant {
 
   void take(Step step, Callback<Outcome> call);
 
-  /// Continues when the present claims on some keys have ended, or the group has not answered.
+  /// Runs `then` when the claims that waiting requests now have on the given keys have ended, or
+  /// when the group has failed to answer.
   default void awaitClaims(Footprint keys, Runnable then) {
     take(new Step.AwaitClaims(keys), Callback.of(_ -> then.run(), _ -> then.run()));
   }
 
-  /// Continues if the group has room for a part. Otherwise the call fails.
+  /// Checks that the group has room for its part of a transaction, and passes what the transaction
+  /// already holds there to `then`. Fails the call if there is no room.
   void inspect(TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then);
 
-  /// See [io.quorate.services.groups.ServedGroup#authorize].
+  /// Encodes a command with the caller's authority, and passes it to `then`. See
+  /// [io.quorate.services.groups.ServedGroup#authorize].
   void authorize(Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then);
 }

@@ -16,7 +16,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reaches any group for the steps of transactions, and takes the steps that other nodes send.
+/// Gives access to any group as a [Participant] of transactions, and executes the transaction steps
+/// that other nodes send to this node.
 public final class Participants {
   private final GroupRegistry groups;
   private final Forwarder forwarder;
@@ -44,7 +45,8 @@ public final class Participants {
     return new RemoteParticipant(number, groups.nameOf(number), forwarder);
   }
 
-  /// A group by its name; null if this node knows none, or is still loading it.
+  /// Returns the participant for the group with the given name; null if this node knows no such
+  /// group, or is still loading it.
   @Nullable Participant named(String name, BooleanSupplier isAbandoned) {
     var number = groups.numberOf(name);
     if (number.isEmpty()) {
@@ -71,7 +73,7 @@ public final class Participants {
     }
   }
 
-  /// Adds the methods for other nodes.
+  /// Registers the methods with which other nodes execute transaction steps on this node.
   public void addTo(RpcMethods forNodes) {
     NodeApi.STEP.offer(
         forNodes,

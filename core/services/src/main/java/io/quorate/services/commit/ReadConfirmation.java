@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 final class ReadConfirmation {
   private final Result result;
 
-  /// By the number of the group.
+  /// The revision at which each group has confirmed its reads, by the number of the group.
   private final Map<Integer, Long> revisions = new TreeMap<>();
 
   private boolean hasFailed;

@@ -15,8 +15,8 @@ import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
 import java.util.function.Consumer;
 
-/// Sends the steps of transactions to a node with a replica of their group. Silence never counts as
-/// an answer: a step without one has an unknown outcome.
+/// Sends the steps of transactions to a node with a replica of their group. A step that gets no
+/// answer has an unknown outcome; silence never counts as an answer.
 record RemoteParticipant(int number, String name, Forwarder forwarder) implements Participant {
   @Override
   public void authorize(

@@ -42,7 +42,8 @@ final class TransactionAccess {
     return metadata.sequence() == null ? demand.checked() : demand;
   }
 
-  /// The same request, with the real name of the caller's home group in place of `default`.
+  /// Returns a copy of a commit request in which the real name of the caller's home group replaces
+  /// the name `default`.
   static CommitRequest resolved(CommitRequest request, Caller caller, GroupDirectory groups) {
     if (caller.home() == User.NO_HOME) {
       return request;
@@ -69,7 +70,8 @@ final class TransactionAccess {
     return existing(request.getPartsList().stream().map(ReservedPart::getGroup).toList(), groups);
   }
 
-  /// The coordinator, if it exists.
+  /// Returns the name of the coordinator group of the transaction to resolve; an empty list if that
+  /// group does not exist.
   static List<String> groupsOf(ResolveTransactionRequest request, GroupDirectory groups) {
     return coordinatorOf(request).stream()
         .mapToObj(groups::nameOf)
@@ -86,8 +88,9 @@ final class TransactionAccess {
     }
   }
 
-  /// Keeps the names of existing groups, so that invented names cannot multiply the lines of the
-  /// audit log. If none of the groups exists, the first name is kept.
+  /// Filters group names for the audit log. Only the names of existing groups are kept, so that
+  /// invented names cannot multiply the lines of the log. If none of the groups exists, the first
+  /// name is kept.
   private static List<String> existing(List<String> names, GroupDirectory groups) {
     var named = new TreeSet<>(names);
     var found =

@@ -29,26 +29,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Commits one transaction across groups: prepares it in all participants, has the coordinator
-/// decide, and then has the participants follow.
+/// decide, and then has the participants apply the decision.
 ///
 /// If this node dies, or no step succeeds in time, [TransactionResolver] ends the transaction. If a
 /// client repeats the call at another node, both nodes may drive it: the first decision counts.
 final class TransactionCommit {
-  /// A group's share in the transaction.
+  /// A participating group, and the part of the transaction that concerns this group.
   record Share(Participant group, TransactionPart part) {}
 
   /// Receives the result of the transaction. Exactly one of its methods is called, once.
   interface Result {
-    /// @param revisions by the number of the group
+    /// Called when the transaction has committed.
+    ///
+    /// @param revisions the revision of the commit in each group, by the number of the group
     void onCommitted(Map<Integer, Long> revisions);
 
-    /// The transaction never takes effect, because it conflicts with others.
+    /// Called when the transaction has conflicted with other transactions. It will never take
+    /// effect.
     void onConflict();
 
-    /// @param outcome [Outcome.Settled] if the transaction never takes effect
+    /// Called when the commit was refused for a reason other than a conflict.
+    ///
+    /// @param outcome the refusal; an [Outcome.Settled] if the transaction will never take effect
     void onRefused(Outcome outcome);
 
-    /// The outcome is unknown. The client can repeat the call.
+    /// Called when the outcome of the transaction is unknown. The client can repeat the call.
     void onFailure(CallFailure why);
   }
 
@@ -60,7 +65,7 @@ final class TransactionCommit {
   private final List<Share> others;
   private final Result result;
 
-  /// The positions of the prepares, by the number of the group.
+  /// The log position at which each group has prepared the transaction, by the number of the group.
   private final Map<Integer, Long> positions = new TreeMap<>();
 
   /// Why the transaction cannot be committed; null if it can so far.
@@ -68,6 +73,8 @@ final class TransactionCommit {
 
   private @Nullable CallFailure lost;
 
+  /// Sets up the commit of one transaction.
+  ///
   /// @param shares the shares of all groups, with the coordinator's share first
   TransactionCommit(
       Caller caller,
@@ -85,7 +92,10 @@ final class TransactionCommit {
     this.result = result;
   }
 
-  /// @param holds what the transaction holds in each group, by its number
+  /// Starts the commit. Unless the transaction already holds locks, it first waits for earlier
+  /// claims on its keys and for pauses of writes.
+  ///
+  /// @param holds what the transaction already holds in each group, by the number of the group
   void begin(Map<Integer, Step.Holds> holds) {
     if (holds.values().stream().anyMatch(Step.Holds::hasLocks)) {
       // A transaction that already holds locks does not wait for claims, because the claiming
@@ -135,7 +145,8 @@ final class TransactionCommit {
                 waits ? new Step.ProposeReserved(id, encoded) : new Step.Propose(encoded), call));
   }
 
-  /// The callback for one of several parallel commands.
+  /// Returns the callback for one of several commands that run in parallel. The callback runs
+  /// `done` after an outcome as well as after a failure.
   private Callback<Outcome> step(Consumer<Outcome> then, Runnable done) {
     return Callback.of(
         then.andThen(outcome -> done.run()),
@@ -196,8 +207,10 @@ final class TransactionCommit {
         Callback.of(this::onDecided, result::onFailure));
   }
 
-  /// @param outcome the coordinator's decision, possibly an earlier one, or why there is none and
-  ///   never will be
+  /// Continues the commit after the coordinator has answered.
+  ///
+  /// @param outcome the coordinator's decision, which may stem from an earlier attempt, or the
+  ///   reason why there is no decision and never will be
   private void onDecided(Outcome outcome) {
     if (TransactionEnd.isOpen(outcome)) {
       result.onRefused(outcome);
@@ -223,8 +236,8 @@ final class TransactionCommit {
     TransactionEnd.finish(participant.group, id, position, call);
   }
 
-  /// Commits in the other groups, and then answers. The client must not hear "committed" before all
-  /// groups show the writes.
+  /// Commits the transaction in the groups other than the coordinator, and then answers the client.
+  /// The client must not hear "committed" before all groups show the writes.
   private void commit(long revision) {
     lost = null;
     var revisions = new TreeMap<Integer, Long>();
@@ -259,8 +272,8 @@ final class TransactionCommit {
       result.onRefused(decision);
       return;
     }
-    // The reason comes from a participant if there is one, because the coordinator knows only that
-    // the transaction was cancelled.
+    // The reason for the abort comes from a participant if one has given a reason, because the
+    // coordinator knows only that the transaction was cancelled.
     var why =
         recorded == Failure.GIVEN_UP && obstacle instanceof Outcome.Failed(var first)
             ? first

@@ -13,7 +13,8 @@ import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.session.SessionCommands;
 
-/// The last steps of a transaction across groups. Any node can take them, any number of times.
+/// The last steps of a transaction across groups: settling the decision, and applying it in a
+/// participant. Any node can execute them, any number of times.
 public final class TransactionEnd {
   private TransactionEnd() {}
 
@@ -34,17 +35,17 @@ public final class TransactionEnd {
         caller, command, call, encoded -> coordinator.group().propose(encoded, call));
   }
 
-  /// Whether the coordinator has answered without a decision, and may still decide. After any other
-  /// answer, it has decided or never will.
+  /// Whether the coordinator has answered a request to settle without a decision, and may still
+  /// decide. After any other answer, the coordinator has decided or never will.
   static boolean isOpen(Outcome settled) {
     return settled instanceof Outcome.Failed(var why)
         && why != Failure.SESSION_ENDED
         && why != Failure.ACKNOWLEDGED;
   }
 
-  /// Has a participant follow the decision.
+  /// Has a participant apply the coordinator's decision on a transaction.
   ///
-  /// @param position the prepare to commit; 0 if there is none
+  /// @param position the log position of the prepare to commit; 0 if there is none to commit
   static void finish(
       Participant participant, TransactionId id, long position, Callback<Outcome> call) {
     var request = Finish.CODEC.encode(new Finish(id, position));

@@ -11,6 +11,8 @@ public final class TransactionLatencies {
     of(isCommitted).record(nanos);
   }
 
+  /// Returns the histogram of the durations of either committed or aborted transactions.
+  ///
   /// @param isCommitted false for transactions that were aborted because of a conflict
   public DurationHistogram of(boolean isCommitted) {
     return isCommitted ? committed : aborted;

@@ -79,8 +79,8 @@ public final class TransactionResolver {
     return true;
   }
 
-  /// Follows the coordinator's decision. If the coordinator is deleted, the transaction counts as
-  /// aborted.
+  /// Asks the coordinator for its decision on a transaction that holds locks in this group, and
+  /// applies that decision. If the coordinator is deleted, the transaction counts as aborted.
   private void resolve(Holding held) {
     var id = held.id();
     participants.find(
@@ -107,9 +107,10 @@ public final class TransactionResolver {
     TransactionEnd.finish(new LocalParticipant(own), id, position, Callback.ignored());
   }
 
-  // Decisions
+  // The methods below handle the decisions that this group keeps as a coordinator.
 
-  /// Asks all participants, then forgets the decisions that they have followed.
+  /// Asks the participants of the given commit decisions whether they have applied them, and then
+  /// forgets the decisions that all their participants have applied.
   private void follow(List<Committed> decisions) {
     var byGroup = new TreeMap<Integer, List<Step.Decided>>();
     var followed = new LinkedHashSet<TransactionId>();
@@ -135,8 +136,9 @@ public final class TransactionResolver {
         () -> forget(List.copyOf(followed)));
   }
 
-  /// Passes on the prepares that a participant may still hold: all if it does not answer, and none
-  /// if it is deleted.
+  /// Asks a participant which of the given prepares it may still hold, and passes those to `then`.
+  /// A participant that does not answer counts as holding all of them, and a deleted one as holding
+  /// none.
   private void findOpen(
       int number, List<Step.Decided> prepares, Consumer<List<Step.Decided>> then) {
     Runnable silent = () -> then.accept(prepares);

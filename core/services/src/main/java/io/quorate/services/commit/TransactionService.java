@@ -77,6 +77,8 @@ public final class TransactionService {
   private final TransactionLatencies latencies;
   private final EtcdServices.Settings settings;
 
+  /// Creates the service for transactions across groups.
+  ///
   /// @param served the group `default`
   public TransactionService(
       ServedGroup served,
@@ -101,7 +103,7 @@ public final class TransactionService {
     reply.fail(Failure.INVALID_REQUEST, "quorate: " + why);
   }
 
-  // Commit
+  // The methods below serve the call that commits a transaction.
 
   private void commit(Rpc.Metadata metadata, CommitRequest sent, Bytes bytes, Rpc.Reply reply) {
     var request = TransactionAccess.resolved(sent, metadata.caller(), served.store().groups());
@@ -123,7 +125,8 @@ public final class TransactionService {
 
   /// Reads the part of a request that says what a transaction does in one group.
   private interface Reader<P, T> {
-    /// Returns null and fails the call if the part is not valid.
+    /// Converts one group's part of a request. Returns null and fails the call if the part is not
+    /// valid.
     @Nullable T read(P part, Participant group);
   }
 
@@ -170,8 +173,8 @@ public final class TransactionService {
     then.accept(found);
   }
 
-  /// Looks for a group that this node has not opened yet. Continues in a later turn if the group
-  /// exists, and otherwise fails the call.
+  /// Looks for a group that this node has not opened yet. Runs `then` in a later turn of the node
+  /// loop if the group exists, and otherwise fails the call.
   private void whenOpen(String name, Rpc.Reply reply, Runnable then) {
     groups.find(
         name,
@@ -192,7 +195,8 @@ public final class TransactionService {
         });
   }
 
-  /// Returns null and fails the call if the part is not valid.
+  /// Converts one group's part of a commit request to a `TransactionPart`. Returns null and fails
+  /// the call if the part is not valid.
   private @Nullable TransactionPart partOf(GroupPart part, Rpc.Reply reply) {
     if (part.getReadsCount() > WriteLimits.MAX_READ_KEYS) {
       reply.fail(Failure.TOO_MANY_READ_KEYS);
@@ -221,8 +225,10 @@ public final class TransactionService {
     return null;
   }
 
-  /// @param shares in the order of the groups' names, so that if two transactions over the same two
-  ///   groups conflict, one of them always commits
+  /// Begins to commit a transaction whose parts have been validated.
+  ///
+  /// @param shares the groups' shares, sorted by the names of the groups, so that if two
+  ///   transactions over the same two groups conflict, one of them always commits
   private void begin(
       CommitRequest request, Rpc.Metadata metadata, List<Share> shares, Rpc.Reply reply) {
     var coordinator = coordinator(shares.getFirst().group(), reply);
@@ -269,9 +275,10 @@ public final class TransactionService {
     return new TransactionId(coordinator.number(), sequence.session().number(), sequence.number());
   }
 
-  /// Continues if all groups have room for their parts. Otherwise the first refusal fails the call.
+  /// Checks that all groups have room for their parts of a transaction, and then calls `then`.
+  /// Otherwise the first refusal fails the call.
   ///
-  /// @param then takes what the transaction holds in each group, by its number
+  /// @param then takes what the transaction holds in each group, by the number of the group
   private static void inspect(
       TransactionId id,
       List<Share> shares,
@@ -309,13 +316,15 @@ public final class TransactionService {
         });
   }
 
-  /// Whether the group was deleted after the reads, and created again with the same name.
+  /// Whether the group of a part was deleted after the transaction read from it, and was then
+  /// created again with the same name.
   private boolean hasReadAnotherGroup(GroupPart part) {
     var number = groups.numberOf(part.getGroup());
     return part.getNumber() != 0 && number.isPresent() && number.getAsInt() != part.getNumber();
   }
 
-  /// Continues if the session of the call can decide a transaction, and store its outcome.
+  /// Checks that the call's session is able to decide a transaction and to store its outcome, and
+  /// calls `then` only in that case.
   private void admit(
       Rpc.Metadata metadata,
       ServedGroup coordinator,
@@ -328,7 +337,7 @@ public final class TransactionService {
     } else if (sequence.session().mayBeOf(served.node().members().cluster())
         && sequence.session().group() != coordinator.number()) {
       if (!groups.exists((int) sequence.session().group())) {
-        reply.fail(Failure.SESSION_ENDED); // its group is deleted
+        reply.fail(Failure.SESSION_ENDED); // the session's group is deleted
         return;
       }
       refuse(
@@ -404,7 +413,7 @@ public final class TransactionService {
     }
   }
 
-  // Reservations
+  // The methods below serve the call that reserves keys for a transaction.
 
   private record Reservation(Participant group, List<KeyRange> ranges) {}
 
@@ -415,7 +424,8 @@ public final class TransactionService {
       reply.fail(tooLarge);
       return;
     }
-    // A transaction reserves what it will read and write.
+    // The limit on ranges is the sum of the limits on reads and on operations, because a
+    // transaction reserves both what it will read and what it will write.
     long most = (long) WriteLimits.MAX_READ_KEYS + settings.maxTxnOps();
     if (request.getPartsList().stream().anyMatch(part -> part.getRangesCount() > most)) {
       reply.fail(Failure.TOO_MANY_READ_KEYS);
@@ -473,7 +483,8 @@ public final class TransactionService {
         () -> Hold.afterAll(pauses, then));
   }
 
-  /// Reserves in the order of the groups' names, so that transactions cannot deadlock.
+  /// Reserves a transaction's keys one group at a time, in the order of the groups' names, so that
+  /// transactions cannot deadlock.
   private void reserve(
       Caller caller, TransactionId id, long acknowledged, List<Reservation> left, Rpc.Reply reply) {
     if (left.isEmpty()) {

@@ -43,7 +43,7 @@ public final class UnfinishedTransactions {
               .needsReplica((request, _) -> TransactionAccess.coordinatorOf(request))
               .unary(UnfinishedTransactions::resolve));
 
-  /// The answer of one group.
+  /// The open transactions that one group has reported.
   private record Report(Participant group, OpenTransactions open) {}
 
   /// The locks of one transaction in a group.
@@ -53,6 +53,8 @@ public final class UnfinishedTransactions {
   private final GroupRegistry groups;
   private final Participants participants;
 
+  /// Creates the service that lists and resolves unfinished transactions.
+  ///
   /// @param served the group `default`
   public UnfinishedTransactions(
       ServedGroup served, GroupRegistry groups, Participants participants) {
@@ -61,7 +63,8 @@ public final class UnfinishedTransactions {
     this.participants = participants;
   }
 
-  /// Asks all groups, also those without a replica here.
+  /// Asks all groups for their open transactions, including the groups without a replica on this
+  /// node.
   ///
   /// @param then takes the answers in the order of the groups. A group is missing if none of its
   ///   replicas has answered
@@ -155,8 +158,8 @@ public final class UnfinishedTransactions {
             || coordinator.store().authorizer().belongsToAnother(id.session(), user.id()));
   }
 
-  /// Finds the groups in which a transaction holds locks. They are asked twice, because the
-  /// transaction may end while a silent group delays the first round. Its decision would then be
+  /// Finds the groups in which a transaction holds locks. The groups are asked twice, because the
+  /// transaction may end while a silent group delays the first survey. Its decision would then be
   /// forgotten, and the transaction would look aborted.
   private void findLocks(TransactionId id, Consumer<List<Locks>> then) {
     survey(all -> {
@@ -215,6 +218,9 @@ public final class UnfinishedTransactions {
         });
   }
 
+  /// Applies the coordinator's decision in each group in which the transaction holds locks, one
+  /// group after another.
+  ///
   /// @param coordinator null if the coordinator is deleted
   private void finish(
       TransactionId id, @Nullable ServedGroup coordinator, List<Locks> holding, Rpc.Reply reply) {

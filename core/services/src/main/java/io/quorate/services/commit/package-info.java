@@ -1,10 +1,10 @@
-/// Transactions across groups, as a node drives them. `io.quorate.store.etcd.commit` has their
-/// effect on a group.
+/// The code with which a node drives transactions across groups. `io.quorate.store.etcd.commit`
+/// implements their effect on the state of a group.
 ///
 /// [TransactionCommit] drives a commit, on a node with the replica of the coordinator. A
-/// [Participant] takes its steps in one group, on this node or another. [TransactionResolver] ends
-/// the transactions that a driving node has left unfinished. Requests that meet a lock wait in
-/// [io.quorate.services.contention.LockWaits].
+/// [Participant] executes the steps of the commit in one group, on this node or another.
+/// [TransactionResolver] ends the transactions that a driving node has left unfinished. Requests
+/// that meet a lock wait in [io.quorate.services.contention.LockWaits].
 @NullMarked
 package io.quorate.services.commit;
 

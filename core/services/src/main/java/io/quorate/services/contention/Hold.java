@@ -4,7 +4,8 @@ import io.quorate.node.requests.Countdown;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Delays requests until it ends.
+/// A one-time latch: the actions that wait for a hold run when the hold ends. It delays requests
+/// while a claim or a pause is in force.
 
 public final class Hold {
   private final List<Runnable> waiting = new ArrayList<>();

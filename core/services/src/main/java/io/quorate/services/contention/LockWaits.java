@@ -34,8 +34,8 @@ public final class LockWaits {
   /// The maximum number of waiting requests; further ones fail.
   private static final int MAX_WAITING = 100_000;
 
-  /// The maximum number of this node's requests that have a claim. A further request can claim its
-  /// keys when it meets a later lock.
+  /// The maximum number of this node's requests that may have a claim at the same time. A request
+  /// beyond this limit can claim its keys later, when it meets another lock.
   private static final int MAX_CLAIMS = 64;
 
   /// The maximum total size of the commands that wait while a backup pauses writes; further ones
@@ -84,7 +84,7 @@ public final class LockWaits {
     new Read<>(keys, read, revision, LOCKED, timer, then).attempt();
   }
 
-  /// The same for the first part of a streamed range.
+  /// Like [#read], but reads the first part of a streamed range.
   public void readPart(
       KeyRange keys, Consumer<Consumer<PartOutcome>> read, Consumer<PartOutcome> then) {
     ToLongFunction<PartOutcome> revision =
@@ -104,11 +104,13 @@ public final class LockWaits {
     propose(command, Caller.NODE, call);
   }
 
-  /// The same for a client's call.
+  /// Proposes a command for a client's call, and repeats it until it meets no lock.
   public void propose(Bytes command, Caller caller, Callback<Outcome> call) {
     propose(command, () -> true, caller, call);
   }
 
+  /// Proposes a command until it meets no lock, or until `isWanted` returns false.
+  ///
   /// @param isWanted is asked before each attempt. If it returns false, the command fails like one
   ///   whose keys stay locked
   public void propose(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
@@ -136,7 +138,7 @@ public final class LockWaits {
     }
   }
 
-  /// A request through all its attempts.
+  /// A read or command that may meet locks, with the state that lasts through all its attempts.
   private abstract class Waiter<T> {
     final CallTimer timer;
     private final long since = node.now();
@@ -149,6 +151,8 @@ public final class LockWaits {
 
     private long claimedAt;
 
+    /// Creates the waiting state of one request.
+    ///
     /// @param locked the result if the keys stay locked for too long
     Waiter(T locked, CallTimer timer, Consumer<T> then) {
       this.timer = timer;

@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Publishes notices in a group's log, and keeps those that are in force on this node.
+/// Publishes notices (claims on keys, and pauses of writes) in a group's log, and keeps the notices
+/// that are in force on this node.
 public final class Notices {
   /// A claim ends after this time, because its node may have died.
   static final long CLAIM_NANOS = 2_000_000_000;
@@ -25,7 +26,7 @@ public final class Notices {
   private final Scheduler node;
   private final Group<Outcome> group;
 
-  /// The holds of the notices in force, by the log position of each notice.
+  /// The [Hold] of each notice that is in force, by the log position of the notice.
   private final Map<Long, Hold> holds = new TreeMap<>();
 
   private final Map<Hold, Footprint> claims = new LinkedHashMap<>();
@@ -40,7 +41,7 @@ public final class Notices {
 
   /// Publishes a notice, without any guarantee that it arrives.
   ///
-  /// @return releases the notice
+  /// @return an action that releases the notice
   public Runnable publish(Notice notice) {
     var needed = new Hold();
     propose(
@@ -104,7 +105,7 @@ public final class Notices {
     pauseListener = listener;
   }
 
-  /// Delays the new writes of this group.
+  /// Adds a pause, which delays the new writes of this group until the pause ends.
   public void add(Hold pause) {
     pauses.add(pause);
     pause.after(() -> pauses.remove(pause));

@@ -6,8 +6,9 @@
 ///   then holds back new transactions that would lock these keys, until the request is served. A
 ///   read must not skip later locks instead: it could see a write that depends on a transaction,
 ///   and miss the transaction.
-/// - A transaction waits only for the claims that its node knows when it arrives, so it does not
-///   starve either. It has no locks yet, so there is no deadlock.
+/// - A new transaction waits only for the claims that its node knows when the transaction arrives,
+///   so transactions do not starve either. The transaction holds no locks yet, so there is no
+///   deadlock.
 /// - A *pause* is a notice that holds back all new writes, for a backup.
 ///
 /// Claims are not part of the replicated state. They expire by each node's own clock. A lost claim

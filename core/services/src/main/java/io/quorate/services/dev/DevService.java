@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Passes calls to a [NodeControl]. An ordinary server has no such control, and refuses all these
-/// calls.
+/// Passes the calls that list, stop and start nodes to a [NodeControl]. An ordinary server has no
+/// `NodeControl`, and refuses all these calls.
 public final class DevService {
   public static final MethodTable<DevService> METHODS =
       MethodTable.of(
@@ -31,6 +31,9 @@ public final class DevService {
     control = given;
   }
 
+  /// Runs an action on the [NodeControl], and answers the call with the list of nodes unless the
+  /// action is refused.
+  ///
   /// @param action returns the reason for a refusal
   private void answer(Rpc.Reply reply, Function<NodeControl, Optional<String>> action) {
     if (control == null) {

@@ -1,4 +1,4 @@
-/// Lets `root` stop and start the nodes of `quorate dev`.
+/// The service that lets the user `root` stop and start the nodes of `quorate dev`.
 @NullMarked
 package io.quorate.services.dev;
 

@@ -12,10 +12,11 @@ import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 
 /// Finishes the deletion of a group. A deletion first closes the group in its own log, and then
-/// removes it from the directory in `default`. Its node may fail between the two steps.
+/// removes it from the directory in `default`. The node that began the deletion may fail between
+/// the two steps.
 ///
-/// A replacement likewise suspends the transactions of the old group first. They resume if the
-/// restore is cancelled.
+/// A restore that replaces a group likewise suspends the transactions of the old group first. They
+/// resume if the restore is cancelled.
 public final class DeletionResolver {
   /// How long this node leaves a deletion to the node that began it. It is also the time between
   /// two attempts.
@@ -25,6 +26,8 @@ public final class DeletionResolver {
   private final ServedGroup own;
   private final ClusterView directory;
 
+  /// Creates the resolver for the deletion of the group `own`.
+  ///
   /// @param directory the store of `default`
   public DeletionResolver(Node<Outcome> node, ServedGroup own, ClusterView directory) {
     this.directory = directory;
@@ -32,7 +35,8 @@ public final class DeletionResolver {
     this.own = own;
   }
 
-  /// Repeats until the group has stopped on this node.
+  /// Schedules the periodic checks that finish a deletion, or resume transactions after a cancelled
+  /// restore. They repeat until the group has stopped on this node.
   public void addTo(GroupTasks tasks) {
     tasks.every(PATIENCE_NANOS, () -> own.store().transactions().isClosedFinally(), this::remove);
     tasks.every(

@@ -40,6 +40,8 @@ public final class GroupListService {
   private final GroupRegistry groups;
   private final GroupLimits ofNode;
 
+  /// Creates the service that lists groups.
+  ///
   /// @param served the group `default`
   /// @param ofNode the limits of groups that have none of their own
   public GroupListService(
@@ -105,7 +107,7 @@ public final class GroupListService {
         });
   }
 
-  /// Adds the method for other nodes.
+  /// Registers the method with which other nodes ask this node for the status of a group.
   public void addTo(RpcMethods forNodes) {
     NodeApi.GROUP_STATUS.offer(
         forNodes,
@@ -154,7 +156,8 @@ public final class GroupListService {
       status.addAlarms(
           AlarmMember.newBuilder()
               .setMemberID(alarm.node())
-              .setAlarmValue((int) alarm.type())); // clients may have used any number
+              // Clients may have used any number as the alarm's type.
+              .setAlarmValue((int) alarm.type()));
     }
     return status;
   }

@@ -19,11 +19,14 @@ import java.util.function.LongFunction;
 public final class GroupSettingsMessages {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /// A shorter retention would keep the node busy with checks.
+  /// The shortest allowed retention of history. A shorter retention would keep the node busy with
+  /// checks.
   private static final long MIN_RETENTION_MILLIS = 1_000;
 
   private GroupSettingsMessages() {}
 
+  /// Converts the settings of a group from the API's message to a `GroupSetup` for the directory.
+  ///
   /// @param level the feature level of the group `default`
   /// @throws IllegalArgumentException with a message for the client if a value is not valid
   static GroupSetup setupOf(GroupSettings settings, long level) {
@@ -108,7 +111,8 @@ public final class GroupSettingsMessages {
     return new Retention.Time(millis * NANOS_PER_MILLI);
   }
 
-  /// Completes a request with the zones of the group that it replaces.
+  /// Fills in the zone settings that a request for a new group leaves out, from the zoning of the
+  /// group that the new group replaces.
   public static void inherit(Zoning zoning, CreateGroupRequest.Builder request) {
     if (!zoning.equals(Zoning.NONE)) {
       addMissing(zoning, request.getSettingsBuilder());
@@ -127,7 +131,9 @@ public final class GroupSettingsMessages {
     }
   }
 
-  /// @param owner empty for none
+  /// Converts the owner and the limits of a group to the API's message.
+  ///
+  /// @param owner the group's owner; empty for none
   /// @param limits the limits that are in effect on this node
   static GroupSettings.Builder messageOf(String owner, GroupLimits limits) {
     var settings = GroupSettings.newBuilder().setOwner(owner).setQuotaBytes(limits.quotaBytes());

@@ -21,7 +21,8 @@ public final class LeaderHistory {
 
   private final Deque<Entry> newestFirst = new ArrayDeque<>();
 
-  /// Ignores refused votes and the start of a consensus machine, which change no leader.
+  /// Records an election event in the history. Refused votes and the start of a consensus machine
+  /// are ignored, because they change no leader.
   ///
   /// @param names returns the name of a member
   public void add(
@@ -63,7 +64,9 @@ public final class LeaderHistory {
     }
   }
 
-  /// @param isShown takes the number of a group
+  /// Returns the latest changes of leader, newest first.
+  ///
+  /// @param isShown tells, for the number of a group, whether the group's events are included
   List<LeaderEvent> latest(long now, IntPredicate isShown) {
     return newestFirst.stream()
         .filter(entry -> isShown.test(entry.group))

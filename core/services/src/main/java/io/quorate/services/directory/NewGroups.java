@@ -22,11 +22,15 @@ public final class NewGroups {
   private final ServedGroup served;
   private final List<String> refuges;
 
+  /// Creates an instance that has no fallback zones for new groups.
+  ///
   /// @param served the group `default`
   public NewGroups(ServedGroup served) {
     this(served, List.of());
   }
 
+  /// Creates an instance with fallback zones for new groups.
+  ///
   /// @param refuges the zones in which the group may begin if no node in its own zones is up
   public NewGroups(ServedGroup served, List<String> refuges) {
     this.refuges = refuges;
@@ -125,7 +129,8 @@ public final class NewGroups {
     return era;
   }
 
-  /// The voters in the leader zone; if there are none, those that are near a quorum.
+  /// Returns the voters that are suited to lead a new group: those in the leader zone or, if there
+  /// are none, those that are near a quorum.
   private List<ReplicaId> suitedToLead(List<ReplicaId> voters, Zoning zoning) {
     var topology = served.store().plan().topology();
     var inZone =
@@ -147,7 +152,8 @@ public final class NewGroups {
     return voters.get(Math.floorMod(place + served.store().groups().lastNumber(), voters.size()));
   }
 
-  /// The first replicas of a new group on those nodes that are not leaving.
+  /// Returns the first replicas of a new group: one on the node of each given replica of `default`,
+  /// except on nodes that are leaving the cluster.
   private List<ReplicaId> staying(List<ReplicaId> ofDefault) {
     var plan = served.store().plan();
     return ofDefault.stream()

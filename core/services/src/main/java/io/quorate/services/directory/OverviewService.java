@@ -44,6 +44,8 @@ public final class OverviewService {
   /// report.
   private final Survey<Bytes> activity;
 
+  /// Creates the service that gives the overview of the cluster.
+  ///
   /// @param served the group `default`
   public OverviewService(ServedGroup served, LeaderHistory history, RecentWork work) {
     this.served = served;

@@ -17,13 +17,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// The calls of each group and the moves of replicas, which each node knows only in part. A node's
-/// report is an encoded [OverviewResponse] with only these fields.
+/// Collects the call rate of each group and the recent moves of replicas from all nodes, because
+/// each node knows only a part of them. A node's report is an encoded [OverviewResponse] in which
+/// only these fields are set.
 public final class RecentWork {
   private final Node<?> node;
   private final Supplier<Collection<ServedGroup>> groups;
   private final MoveHistory moves;
 
+  /// Creates the reporter of this node's recent work.
+  ///
   /// @param groups gives the groups that this node serves
   public RecentWork(Node<?> node, Supplier<Collection<ServedGroup>> groups, MoveHistory moves) {
     this.node = node;

@@ -16,7 +16,8 @@ public final class SuggestedDelay {
 
   private SuggestedDelay() {}
 
-  /// The delay for the replicas that are up; 0 for no suggestion.
+  /// Returns the suggested delay for local reads in milliseconds, computed for the replicas that
+  /// are up; 0 for no suggestion.
   static int millisFor(ServedGroup served) {
     var leader = served.group().leadership().leader();
     var distances = served.node().distances();
@@ -35,7 +36,8 @@ public final class SuggestedDelay {
     return slowest < NOTABLE_NANOS ? 0 : millisFor(slowest);
   }
 
-  /// One and a half times the slowest barrier, as a round number.
+  /// Returns the suggested delay in milliseconds: one and a half times the duration of the slowest
+  /// read barrier, as a round number.
   public static int millisFor(long barrierNanos) {
     long rounded = Math.round(1.5 * barrierNanos / 1e6 / STEP_MILLIS) * STEP_MILLIS;
     return Math.clamp(rounded, STEP_MILLIS, Era.Options.MAX_LOCAL_READS_MILLIS);

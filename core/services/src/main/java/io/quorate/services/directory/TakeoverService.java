@@ -27,7 +27,7 @@ public final class TakeoverService {
               .withoutLeader()
               .unary(TakeoverService::list));
 
-  /// Whether the addresses of a group belong to this node.
+  /// Whether this node should bind the addresses that a group takes over from etcd.
   public enum Due {
     NO,
     /// The addresses belong to this node unless the cut-over, which is stopping etcd, is undone.

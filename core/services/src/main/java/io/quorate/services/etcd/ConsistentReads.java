@@ -71,7 +71,7 @@ final class ConsistentReads {
     };
   }
 
-  /// The age of this node's state, in whole milliseconds, rounded up.
+  /// Returns the age of this node's state in whole milliseconds, rounded up, or "unknown".
   private String staleness() {
     OptionalLong age = served.group().stateAgeNanos();
     return age.isPresent() ? String.valueOf((age.getAsLong() + 999_999) / 1_000_000) : UNKNOWN;

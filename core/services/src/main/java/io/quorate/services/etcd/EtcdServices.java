@@ -115,8 +115,8 @@ public final class EtcdServices {
 
   private EtcdServices() {}
 
-  /// What a running node offers to the clients of one group, except locks, elections and queues.
-  /// Those are built on it, by `io.quorate.services.queue.QueueServices`.
+  /// Builds what a running node offers to the clients of one group, except locks, elections and
+  /// queues. `io.quorate.services.queue.QueueServices` builds those on top of the result.
   ///
   /// @param name the name of the group
   /// @param hub sends the store's changes to watchers
@@ -174,7 +174,8 @@ public final class EtcdServices {
     return served;
   }
 
-  /// The same methods on a node that is out of service. Each fails with the reason.
+  /// Returns the methods of all services for a node that is out of service. Each method fails with
+  /// the given reason.
   public static RpcMethods outOfService(String why) {
     var error = RpcError.outOfService(why);
 

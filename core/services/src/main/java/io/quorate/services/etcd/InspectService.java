@@ -32,6 +32,8 @@ final class InspectService {
   private final String version;
   private final Function<Rights, List<String>> warnings;
 
+  /// Creates the service that reports the state of this node.
+  ///
   /// @param warnings gives the warnings of the process and of its disk
   InspectService(ServedGroup served, String version, Function<Rights, List<String>> warnings) {
     this.served = served;
@@ -69,9 +71,10 @@ final class InspectService {
               .formatted(served.name()));
     }
     var rights = metadata.caller().permit().rights();
-    if (!rights.hasHome()) { // a tenant cannot act on them
-      // A stranger gets no warnings that are meant for root, because they name znodes that ACLs may
-      // hide from it.
+    if (!rights.hasHome()) {
+      // a tenant cannot act on warnings
+      // A caller that is neither a user nor trusted gets none of the warnings meant for root,
+      // because they name znodes that ACLs may hide from that caller.
       boolean isStranger =
           metadata.caller().permit().user() == null && !metadata.credentials().isTrusted();
       addWarnings(isStranger ? Rights.NONE : rights, response);

@@ -28,7 +28,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
   private final class Renewal implements Callback<LeaseState> {
     private final long lease;
 
-    /// The store's revision before the renewal (etcd-4).
+    /// The store's revision before the lease was renewed (etcd-4).
     private final long revision = served.store().revision();
 
     private @Nullable LeaseState state;

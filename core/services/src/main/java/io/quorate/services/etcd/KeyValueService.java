@@ -155,8 +155,8 @@ final class KeyValueService {
     return keys;
   }
 
-  /// Runs a read. It waits for the locks on its keys, because only eventual reads may see a part of
-  /// a transaction across groups.
+  /// Runs a read. Unless the read has eventual consistency, it waits for the locks on its keys,
+  /// because only eventual reads may see a part of a transaction across groups.
   ///
   /// @param keys the keys that are read at the newest revision
   private void read(
@@ -218,7 +218,8 @@ final class KeyValueService {
         });
   }
 
-  /// Whether the revision is compacted, now or earlier (etcd-92).
+  /// Whether the outcome of a compaction shows that the requested revision is compacted, by this
+  /// request or by an earlier one (etcd-92).
   private static boolean isCompacted(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Done _ -> true;

@@ -106,6 +106,9 @@ final class LeaseService {
     }
   }
 
+  /// Checks that the requested TTL is not too large and that the group has memory for another
+  /// lease, and otherwise fails the call.
+  ///
   /// @param then takes the TTL in seconds with which the caller may grant a lease
   private void admitTtl(Request.LeaseGrant asked, Rpc.Reply reply, LongConsumer then) {
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
@@ -123,6 +126,8 @@ final class LeaseService {
     }
   }
 
+  /// Proposes the grant of a lease.
+  ///
   /// @param id the lease's id, or 0 to let the node choose one. If another lease has the chosen id,
   ///   the node chooses again, except in a session, where the first answer is final
   private void grant(long ttlSeconds, long id, Rpc.Metadata metadata, Rpc.Reply reply) {
@@ -155,7 +160,7 @@ final class LeaseService {
     served.propose(LeaseCommands.REVOKE, metadata, revoke, bytes, served.replyTo(reply));
   }
 
-  // Time to live
+  // The methods below serve the call that asks for a lease's time to live.
 
   private void timeToLive(Rpc.Metadata metadata, LeaseTimeToLiveRequest request, Rpc.Reply reply) {
     if (served.group().awaitsDefault()) {
@@ -167,7 +172,8 @@ final class LeaseService {
     }
   }
 
-  /// Reads the keys first: a lease that exists afterwards also existed when its keys were read.
+  /// Answers a request for the time to live and the keys of a lease. The keys are read first,
+  /// because a lease that exists afterwards also existed when its keys were read.
   private void withKeys(long lease, KeySet readable, Rpc.Reply reply) {
     served
         .group()
@@ -192,7 +198,9 @@ final class LeaseService {
                 why -> reply.fail(errorOf(why))));
   }
 
-  /// @param keys the encoded keys, which end the response
+  /// Asks the lessor for the remaining time of a lease, and answers the call.
+  ///
+  /// @param keys the encoded keys of the lease, which are appended to the response
   private void timeToLive(long lease, Bytes keys, Rpc.Reply reply) {
     served
         .group()
@@ -215,7 +223,8 @@ final class LeaseService {
                 why -> reply.fail(errorOf(why))));
   }
 
-  /// Returns -1 if the lease does not exist, and 0 if it is about to expire (etcd-167).
+  /// Returns the remaining seconds of a lease: -1 if the lease does not exist, and 0 if it is about
+  /// to expire (etcd-167).
   private static long secondsLeft(LeaseState state) {
     return state.isGone() ? -1 : Math.max(0, state.remainingNanos() / NANOS);
   }
@@ -232,7 +241,7 @@ final class LeaseService {
         () -> new KeepAliveStream(served, metadata.caller(), leaderless, responses));
   }
 
-  // All leases
+  // The methods below serve the call that lists all leases.
 
   private void leases(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     served.group().whenLeaderIsCurrent(() -> listIfReadable(metadata, reply));

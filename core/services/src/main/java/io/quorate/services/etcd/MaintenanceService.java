@@ -79,7 +79,7 @@ final class MaintenanceService {
             .setHeader(served.header(store.revision()))
             .setVersion(EtcdServices.API_VERSION)
             .setStorageVersion(EtcdServices.API_VERSION)
-            // Never 0, because `etcdctl` divides by it (etcd-M3).
+            // The reported database size is never 0, because `etcdctl` divides by it (etcd-M3).
             .setDbSize(Math.max(1, store.disk().bytesOnDisk()))
             .setDbSizeInUse(store.disk().bytesInUse())
             .setDbSizeQuota(quota.limitBytes())
@@ -121,8 +121,8 @@ final class MaintenanceService {
     served.store().reads().hashAll(reply::isCancelled, outcome -> served.answer(outcome, reply));
   }
 
-  /// Answers when the space is free, so that an alarm can be disarmed afterwards. Reads and writes
-  /// continue meanwhile (etcd-M10).
+  /// Defragments the storage. The call is answered only when the space is free, so that an alarm
+  /// can be disarmed afterwards. Reads and writes continue meanwhile (etcd-M10).
   private void defragment(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     served.log("defragmenting: the storage frees the space of removed data");
     long before = served.store().disk().bytesOnDisk();

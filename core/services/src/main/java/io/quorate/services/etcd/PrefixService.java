@@ -17,7 +17,8 @@ import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.state.PrefixScan;
 import io.quorate.store.storage.space.PrefixTally;
 
-/// Shows what fills a group. It reads the replica as it is, so it also works without a quorum.
+/// Shows which key prefixes take up the space of a group. The service reads this node's replica as
+/// it is, so it also works without a quorum.
 public final class PrefixService {
   static final MethodTable<PrefixService> METHODS =
       MethodTable.of(

@@ -44,6 +44,8 @@ final class RangeStreamService {
   private final LeaderlessStreams leaderless;
   private final int partBytes;
 
+  /// Creates the service that streams ranges.
+  ///
   /// @param partBytes maximum size of a message, unless a single key is larger
   RangeStreamService(
       ServedGroup served, ConsistentReads reads, LeaderlessStreams leaderless, int partBytes) {
@@ -154,7 +156,7 @@ final class RangeStreamService {
                 then -> served.store().reads().rangePart(asked, null, size, this, then),
                 part -> read(asked, part));
       } else {
-        // Further parts have the revision of the first one.
+        // Later parts of the range are read at the same revision as the first part.
         served.store().reads().rangePart(asked, place, size, this, part -> read(asked, part));
       }
     }
@@ -163,7 +165,8 @@ final class RangeStreamService {
       switch (outcome) {
         case PartOutcome.Failed(var why) -> this.fail(why);
         case RangePart part when !over -> {
-          waiting = !responses.isReady(); // the part will be read again
+          // If the client is not ready, the part is dropped and read again later.
+          waiting = !responses.isReady();
           if (!waiting) {
             take(asked, part);
           }
@@ -236,7 +239,8 @@ final class RangeStreamService {
       }
     }
 
-    /// Does nothing, because the client ends its side of the stream after its only request.
+    /// Does nothing when the client ends its side of the stream, because the client does so after
+    /// its only request.
     @Override
     public void onEnd() {}
 

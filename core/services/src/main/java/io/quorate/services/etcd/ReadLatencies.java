@@ -7,12 +7,14 @@ import io.quorate.store.etcd.request.Outcome;
 /// The latencies of the store's reads, without the time that they waited for a barrier. Belongs to
 /// the node's loop.
 public final class ReadLatencies {
-  // The same bounds as etcd's (etcd-P4).
+  // The histograms have the same bucket bounds as etcd's (etcd-P4).
   private final DurationHistogram good = new DurationHistogram(100_000, 20);
   private final DurationHistogram bad = new DurationHistogram(100_000, 20);
   private final DurationHistogram hashes = new DurationHistogram(10_000_000, 15);
   private final DurationHistogram snapshots = new DurationHistogram(10_000_000, 17);
 
+  /// Records the latency of a range or of a transaction without writes.
+  ///
   /// @param nanos the latency
   void onRead(Outcome outcome, long nanos) {
     ranges(outcome instanceof Outcome.Done).record(nanos);
@@ -24,9 +26,9 @@ public final class ReadLatencies {
     }
   }
 
-  /// A snapshot was closed.
+  /// Records the duration of a snapshot that was just closed.
   ///
-  /// @param nanos the time since it was taken
+  /// @param nanos the time since the snapshot was taken
   void onSnapshotClosed(long nanos) {
     snapshots.record(nanos);
   }
@@ -38,7 +40,7 @@ public final class ReadLatencies {
     return done ? good : bad;
   }
 
-  /// The latencies of hashes up to a revision.
+  /// The latencies of computing the hash of the keys up to a revision.
   public DurationHistogram hashes() {
     return hashes;
   }

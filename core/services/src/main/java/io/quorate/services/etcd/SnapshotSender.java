@@ -12,8 +12,8 @@ import io.quorate.store.state.snapshot.StoreSnapshot;
 import io.quorate.store.storage.space.HeldStates;
 
 /// Reads a snapshot in pieces, as fast as the client of a stream takes them. A snapshot keeps old
-/// data on the disk, so the stream fails if its client stops reading, or if [HeldStates] gives it
-/// up.
+/// data on the disk, so the stream fails if its client stops reading, or if [HeldStates] releases
+/// the snapshot.
 public final class SnapshotSender {
   private static final long MAX_STALL_NANOS = 60_000_000_000L;
 
@@ -33,7 +33,7 @@ public final class SnapshotSender {
   private boolean isTimerSet;
   private boolean isClosed;
 
-  /// Begins to send. The snapshot is closed after its last piece.
+  /// Begins to send a snapshot to a client. The snapshot is closed after its last piece.
   ///
   /// @param onFailed runs before the stream fails
   public SnapshotSender(

@@ -138,7 +138,8 @@ final class SnapshotService {
       }
     }
 
-    /// Does nothing, because the client ends its side of the stream after its only request.
+    /// Does nothing when the client ends its side of the stream, because the client does so after
+    /// its only request.
     @Override
     public void onEnd() {}
 

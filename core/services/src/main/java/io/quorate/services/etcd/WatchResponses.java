@@ -50,8 +50,10 @@ final class WatchResponses {
     return this;
   }
 
+  /// Marks the response as the cancellation of its watcher.
+  ///
   /// @param compacted the compacted revision that caused the cancellation, or 0
-  /// @param reason may be empty
+  /// @param reason the reason for the cancellation; may be empty
   WatchResponses cancelled(long compacted, String reason) {
     flag(CANCELED);
     if (compacted != 0) {
@@ -67,6 +69,8 @@ final class WatchResponses {
     return this;
   }
 
+  /// Encodes a watch response that carries events.
+  ///
   /// @param packed further events, see [EventList#chunks]
   /// @param more whether another fragment of the same response follows
   static Bytes events(
@@ -98,7 +102,7 @@ final class WatchResponses {
   /// Encodes events as one response, or as several fragments if it would be too large. A fragment
   /// exceeds the size only if it has a single event (etcd-135, 136).
   ///
-  /// @param packed see [#events]
+  /// @param packed further events that are already packed into chunks, as in [#events]
   static void fragments(
       Bytes header,
       long watchId,

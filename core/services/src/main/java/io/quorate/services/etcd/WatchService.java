@@ -28,7 +28,7 @@ final class WatchService {
               .at("watch")
               .stream(WatchService::toOpen, WatchService::open));
 
-  /// Ticks per interval of progress notifications.
+  /// The number of timer ticks in one interval of progress notifications.
   private static final int TICKS = 10;
 
   private final ServedGroup served;
@@ -40,6 +40,8 @@ final class WatchService {
   private final Set<WatchStream> streams = new LinkedHashSet<>();
   private boolean ticking;
 
+  /// Creates the watch service of one group.
+  ///
   /// @param progressInterval interval of progress notifications for idle watchers in nanoseconds
   /// @param fragmentBytes responses of at least this size are fragmented for clients that request
   ///   it

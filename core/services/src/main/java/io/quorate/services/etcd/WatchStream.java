@@ -32,8 +32,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// The watch id of responses that concern no watcher or all of them.
   private static final long NONE = -1;
 
-  /// The free room in its account that a new watcher needs, so that the existing watchers of a
-  /// nearly full account still get events.
+  /// The memory that must be free in the caller's account before a new watcher is created, so that
+  /// the existing watchers of a nearly full account still get events.
   private static final int HEADROOM_BYTES = 256 << 10;
 
   private static final class OwnWatcher {
@@ -68,13 +68,16 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
 
   private long nextId;
 
-  /// Full ticks until the next progress notification.
+  /// The number of full timer ticks until the next progress notification.
   private int ticksLeft;
 
-  /// Whether the next request is withheld because the client does not read.
+  /// Whether the stream has stopped asking for the client's next request, because the client does
+  /// not read its responses.
   private boolean isPaused;
 
-  /// @param ticks ticks per interval of progress notifications
+  /// Creates a stream without watchers.
+  ///
+  /// @param ticks the number of timer ticks in one interval of progress notifications
   /// @param closed called when the stream has ended
   WatchStream(
       ServedGroup served,
@@ -94,7 +97,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     this.closed = closed;
   }
 
-  // Requests
+  // The methods below handle the requests of the client.
 
   @Override
   public void onRequest(Bytes bytes) {
@@ -104,7 +107,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
         case CREATE_REQUEST -> create(request.getCreateRequest());
         case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
         case PROGRESS_REQUEST -> progress();
-        case REQUESTUNION_NOT_SET -> {} // ignored (etcd-122)
+        case REQUESTUNION_NOT_SET -> {} // an empty request is ignored (etcd-122)
       }
     } catch (InvalidProtocolBufferException e) {
       fail(RpcError.of(Failure.MALFORMED_REQUEST));
@@ -130,7 +133,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     }
   }
 
-  /// A denial in the form in which Go prints a status. Clients match on it (etcd-A14).
+  /// Formats a denial in the way in which Go prints a gRPC status, because clients match on that
+  /// text (etcd-A14).
   private static String statusOf(Failure why) {
     var code =
         switch (why.code()) {
@@ -271,7 +275,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     }
   }
 
-  // Events
+  // The methods below send events to the client.
 
   @Override
   public boolean isReady() {
@@ -341,7 +345,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     }
   }
 
-  /// A tick of the interval of progress notifications. [WatchHub#flush()] was called before.
+  /// Handles one tick of the timer for progress notifications, and notifies the idle watchers at
+  /// the end of each interval. The caller has called [WatchHub#flush()] before.
   void tick() {
     ticksLeft--;
     if (ticksLeft > 0) {

@@ -10,7 +10,8 @@ final class WatchedKeys {
 
   private WatchedKeys() {}
 
-  /// An empty key stands for the smallest possible key.
+  /// Returns the range of keys that a watcher is asked to watch. An empty key stands for the
+  /// smallest possible key.
   static KeyRange of(WatchCreateRequest request) {
     var key = request.getKey().isEmpty() ? FIRST_KEY : Bytes.of(request.getKey().toByteArray());
     return KeyRange.of(key, Bytes.of(request.getRangeEnd().toByteArray()));

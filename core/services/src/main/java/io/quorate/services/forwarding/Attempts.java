@@ -29,10 +29,10 @@ final class Attempts implements Call.Receiver {
 
   /// Takes the answers of the serving node.
   interface Listener {
-    /// No message follows a [Message.End].
+    /// Receives a message from the serving node. No message follows a [Message.End].
     void onMessage(Message message);
 
-    /// The call has ended without a [Message.End].
+    /// Called when the call has ended without a [Message.End].
     void onFailure(RpcError error);
   }
 
@@ -62,7 +62,7 @@ final class Attempts implements Call.Receiver {
   /// Whether the serving node has begun to answer.
   private boolean isAnswered;
 
-  /// The error if no voter serves the call.
+  /// The error with which the call fails if no voter serves it.
   private RpcError lastRefusal = UNREACHED;
 
   Attempts(
@@ -148,7 +148,8 @@ final class Attempts implements Call.Receiver {
     }
   }
 
-  /// A response of the serving node, with the nodes that the client may call instead of this one.
+  /// Adds a hint to a response of the serving node. The hint names the nodes that the client may
+  /// call instead of this node.
   ReplicaHints.Response withHint(Bytes response) {
     return hints.addTo(response, open.method(), candidates);
   }
@@ -197,7 +198,7 @@ final class Attempts implements Call.Receiver {
           when !isAnswered
               && (end.status().is(Failure.NO_LEADER)
                   || end.status().is(Failure.OUT_OF_SERVICE)) -> {
-        lastRefusal = end.status(); // it has had no effect, and other voters may be fit
+        lastRefusal = end.status(); // the refused call had no effect, and other voters may be fit
         tryElsewhere();
       }
       default -> {

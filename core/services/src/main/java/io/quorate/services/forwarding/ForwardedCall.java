@@ -13,7 +13,8 @@ final class ForwardedCall implements Attempts.Listener {
   private final Charge charge;
   private final Rpc.Reply reply;
 
-  /// The room in the account for the response that is on its way.
+  /// The bytes reserved in the caller's account for the response that is on its way from the
+  /// serving node.
   private int reservedBytes;
 
   ForwardedCall(Attempts attempts, Charge charge, Rpc.Reply reply) {

@@ -29,10 +29,10 @@ public final class ForwardedServer implements Call.Receiver {
   private final Call call;
   private final SortedMap<String, String> metadata = new TreeMap<>();
 
-  /// Null until the call is served.
+  /// The queue of the call's responses; null until the call is served.
   private @Nullable ResponseQueue responses;
 
-  /// Null unless a stream is open.
+  /// The service's handler of the stream's requests; null unless a stream is open.
   private StreamRpc.@Nullable Requests requests;
 
   private Charge charge = Charge.NONE;
@@ -41,7 +41,8 @@ public final class ForwardedServer implements Call.Receiver {
 
   private boolean isOver;
 
-  /// Volatile, because the threads that read from the store check it.
+  /// Whether the call is cancelled. The field is volatile, because the threads that read from the
+  /// store check it.
   private volatile boolean isCancelled;
 
   private ForwardedServer(
@@ -53,7 +54,7 @@ public final class ForwardedServer implements Call.Receiver {
     this.call = call;
   }
 
-  /// Takes the calls of other nodes from now on.
+  /// Makes this node accept, from now on, the calls that other nodes forward.
   ///
   /// @param rpcs the methods to serve. They check the caller's rights, and forward nothing
   public static void listen(
@@ -176,7 +177,7 @@ public final class ForwardedServer implements Call.Receiver {
       requests = null;
       cancel = null;
     } else {
-      metadata.clear(); // they belong to the response
+      metadata.clear(); // the metadata belong to the dropped response
       end(queue, RpcError.of(Failure.TOO_MUCH_UNREAD));
     }
   }

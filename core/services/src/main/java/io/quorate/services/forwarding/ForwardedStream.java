@@ -8,15 +8,16 @@ import io.quorate.services.rpc.StreamRpc;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/// A stream that another node serves. That node asks for each request, and for room for its
-/// responses. So no queue grows here.
+/// A stream that another node serves. The serving node asks before each request is sent to it, and
+/// asks for room before it sends its responses, so no queue grows on this node.
 final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
   private final Attempts attempts;
   private final Charge charge;
   private final StreamRpc.Responses client;
   private final Consumer<ForwardedStream> onEnded;
 
-  /// Whether a node has taken the stream. Until then, the next attempt may go to another one.
+  /// Whether a serving node has accepted the stream. Until then, the next attempt may go to another
+  /// node.
   private boolean isServed;
 
   /// What the client has sent before a node has taken the stream.
@@ -24,13 +25,15 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
 
   private boolean hasResponded;
 
-  /// The bytes that the serving node has used of its standing credit.
+  /// The bytes that the serving node has used of its standing credit, which is the amount that it
+  /// may send without asking.
   private long usedBytes;
 
   /// The size of the responses that wait at the serving node for a grant.
   private long wantedBytes;
 
-  /// The room in the account for the responses that are granted, and have not arrived.
+  /// The bytes reserved in the caller's account for responses that the serving node may send, but
+  /// that have not arrived yet.
   private long reservedBytes;
 
   ForwardedStream(
@@ -54,7 +57,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
     onFailure(why);
   }
 
-  // From the client
+  // The methods below handle what comes from the client.
 
   @Override
   public void onRequest(Bytes request) {
@@ -114,7 +117,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
     usedBytes = 0;
   }
 
-  // From the serving node
+  // The methods below handle what comes from the serving node.
 
   @Override
   public void onMessage(Message message) {

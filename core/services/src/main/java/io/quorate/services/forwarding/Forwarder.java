@@ -46,7 +46,7 @@ public final class Forwarder {
     List.copyOf(streams).forEach(stream -> stream.end(why));
   }
 
-  /// A forwarder that sends each call to one node, whether it votes or not.
+  /// Returns a forwarder that sends every call to the given node, whether that node votes or not.
   public Forwarder only(long other) {
     return new Forwarder(node, hints, _ -> List.of(other), _ -> List.of());
   }
@@ -56,6 +56,9 @@ public final class Forwarder {
     return forwarded;
   }
 
+  /// Returns a handler that forwards the calls of a unary method to a node with the group's
+  /// replica.
+  ///
   /// @param method the full name of a unary method
   /// @param group the number of the group whose replica the call needs
   public Rpc unary(String method, int group) {
@@ -65,7 +68,9 @@ public final class Forwarder {
     };
   }
 
-  /// @param method the full name of a method with a stream
+  /// Returns a handler that forwards the streams of a method to a node with the group's replica.
+  ///
+  /// @param method the full name of a streaming method
   public StreamRpc stream(String method, int group) {
     return (metadata, responses) -> {
       var open = new Message.Open(method, group, metadata, Bytes.EMPTY);

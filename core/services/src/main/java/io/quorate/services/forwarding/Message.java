@@ -15,38 +15,40 @@ import java.util.TreeMap;
 
 /// What the forwarding and the serving node send each other about one call.
 sealed interface Message {
-  // To the serving node
+  // The messages below go from the forwarding node to the serving node.
 
-  /// Begins a call.
+  /// Begins a forwarded call at the serving node.
   ///
   /// @param group the number of the group whose replica the call needs
   /// @param request the request of a unary method; empty for a stream
   record Open(String method, int group, Rpc.Metadata metadata, Bytes request) implements Message {}
 
-  /// Precedes an [Open] whose client gives the call up after this time. It is sent only to nodes
-  /// that support the level `REVISION_FLOOR`.
+  /// The time after which the client cancels a call. This message precedes the call's [Open], and
+  /// is sent only to nodes that support the feature level `REVISION_FLOOR`.
   record Timeout(long nanos) implements Message {}
 
-  /// A request of a stream. Each follows a [Next].
+  /// One of the client's requests in a stream. Each is sent only after the serving node has sent a
+  /// [Next].
   record Request(Bytes bytes) implements Message {}
 
   /// The client sends no more requests.
   record EndOfRequests() implements Message {}
 
-  /// The serving node may send further responses of this size.
+  /// Grants the serving node credit to send this many more bytes of responses.
   record Taken(long bytes) implements Message {}
 
-  // From the serving node
+  // The messages below go from the serving node to the forwarding node.
 
-  /// The node lacks a replica, and has done nothing. Only this answer allows another attempt.
+  /// Says that the called node lacks a replica of the group, and has done nothing. Only this answer
+  /// allows another attempt.
   record NoReplica() implements Message {}
 
-  /// Allows one more request.
+  /// Allows the forwarding node to send one more request of a stream.
   record Next() implements Message {}
 
   /// A response of a stream.
   record Response(Bytes bytes) implements Message {
-    /// The encoding of a response, without its bytes, which follow.
+    /// Encodes the part of a [Response] message that precedes the bytes of the response.
     static Bytes prefix(int responseBytes) {
       var out = new WireWriter();
       out.u8(7);
@@ -55,8 +57,8 @@ sealed interface Message {
     }
   }
 
-  /// Responses of this size wait for a [Taken]. This message is sent only from the feature level
-  /// `ACCOUNTS` on.
+  /// Says that responses of this total size wait at the serving node for credit, which a [Taken]
+  /// grants. This message is sent only from the feature level `ACCOUNTS` on.
   record Waiting(long bytes) implements Message {}
 
   /// Names the node that leads the group, for the next call. This message is sent only from the
@@ -69,7 +71,7 @@ sealed interface Message {
   /// @param response the response of a unary method; otherwise empty
   record End(RpcError status, SortedMap<String, String> metadata, Bytes response)
       implements Message {
-    /// The encoding of an end, without the bytes of its response, which follow.
+    /// Encodes the part of an [End] message that precedes the bytes of its response.
     static Bytes prefix(RpcError status, SortedMap<String, String> metadata, int responseBytes) {
       var out = new WireWriter();
       out.u8(8);
@@ -77,7 +79,8 @@ sealed interface Message {
       out.string(status.text());
       var reason = status.reason();
       out.varint(metadata.size() + (reason == null ? 0 : 1));
-      if (reason != null) { // it is sent among the metadata
+      if (reason != null) {
+        // The reason is sent as an entry of the metadata.
         out.string(Headers.ERROR);
         out.string(reason.name());
       }

@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class MetadataCodec {
   static final Codec<Rpc.Metadata> CODEC = Codec.of(MetadataCodec::write, MetadataCodec::read);
 
-  /// Marks a trusted caller. It is appended to the address, because the encoding has no place for a
-  /// new field.
+  /// The suffix that marks a trusted caller. It is appended to the caller's address, because the
+  /// encoding has no place for a new field.
   private static final String VOUCHED = " (trusted)";
 
-  /// Introduces the name of a tenant's user, at the very end of the address. If that name were in
-  /// the field of the common name, a node of 0.8.0 would take it for the name of any user.
+  /// The marker that precedes the name of a tenant's user, which is appended to the very end of the
+  /// caller's address. If that name were in the field of the common name, a node of 0.8.0 would
+  /// take it for the name of any user.
   private static final String TENANT_USER = " CN=";
 
   private MetadataCodec() {}

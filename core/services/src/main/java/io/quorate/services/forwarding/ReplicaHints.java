@@ -44,13 +44,15 @@ public final class ReplicaHints {
 
   private final ClusterView ofDefault;
 
+  /// Creates a source of hints that looks up the nodes' client URLs in `default`.
+  ///
   /// @param ofDefault the store of the group `default`
   public ReplicaHints(ClusterView ofDefault) {
     this.ofDefault = ofDefault;
   }
 
-  /// Adds the hint to a response. Without placement there is no hint, because a node then lacks a
-  /// replica only for a short time.
+  /// Adds the client URLs of the nodes with a replica to the header of a response, as a hint.
+  /// Without placement there is no hint, because a node then lacks a replica only for a short time.
   ///
   /// @param voters the nodes to name, in this order
   Response addTo(Bytes response, String method, List<Long> voters) {
@@ -66,12 +68,13 @@ public final class ReplicaHints {
       var header = ResponseHeader.newBuilder();
       in.readMessage(header, ExtensionRegistryLite.getEmptyRegistry());
       voters.forEach(voter -> header.addAllReplicaUrls(clientUrlsOf(voter)));
-      // All these responses encode their header as the response of a put does.
+      // The responses of all hinted methods encode their header as `PutResponse` does, so that type
+      // encodes the new header.
       var head = PutResponse.newBuilder().setHeader(header).build().toByteArray();
       int end = in.getTotalBytesRead();
       return new Response(Bytes.of(head), response.slice(end, response.length() - end));
     } catch (IOException e) {
-      return unchanged; // the client reports a malformed response
+      return unchanged; // the response is malformed, which the client will report
     }
   }
 

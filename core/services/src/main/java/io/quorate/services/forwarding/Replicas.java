@@ -8,10 +8,10 @@ public interface Replicas {
   /// The nodes that vote in the confirmed era of a group.
   List<Long> votersOf(int group);
 
-  /// The nodes that follow that era without a vote.
+  /// The nodes that are learners in the confirmed era of a group.
   List<Long> learnersOf(int group);
 
-  /// Finds out whether this node can answer a call for a group itself. It also can if the group is
-  /// deleted.
+  /// Finds out whether this node can answer a call for a group itself. The answer is also yes if
+  /// the group is deleted.
   void checkOwn(int group, Consumer<Boolean> then);
 }

@@ -9,8 +9,8 @@ import io.quorate.node.calls.Call;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// The responses of one forwarded call on the serving node. They count as unread there until they
-/// are sent.
+/// The responses of one forwarded call on the serving node. They are charged to the caller's
+/// account there as unread bytes until they are sent.
 ///
 /// A response is sent when the forwarding node has granted its bytes. That node grants a little in
 /// advance, and the rest when its client reads and its own account has room.
@@ -25,7 +25,9 @@ final class ResponseQueue {
   /// A stream is not ready while this many bytes of its responses wait.
   private static final int WINDOW_BYTES = 256 << 10;
 
-  /// @param bytes the size of its response
+  /// A message that waits to be sent.
+  ///
+  /// @param bytes the size of the response in the message
   private record Queued(List<Bytes> message, int bytes) {}
 
   private final Call call;
@@ -54,7 +56,7 @@ final class ResponseQueue {
     enqueue(List.of(Message.Response.prefix(response.length()), response), response.length());
   }
 
-  /// Adds the last message, after which the call is closed.
+  /// Queues the last message of the call. The call is closed after that message.
   ///
   /// @param responseBytes the size of the response in it
   /// @return false if the account has no room for that response

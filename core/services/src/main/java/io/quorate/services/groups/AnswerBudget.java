@@ -20,15 +20,16 @@ import java.util.function.Consumer;
 /// way. It uses this node's state, and counts each command in flight with its largest possible
 /// answer.
 ///
-/// Settling has a larger budget than writing. That is because a client whose write was refused may
-/// have to settle it before it can acknowledge later answers.
+/// Commands that settle the outcome of a write have a larger budget than the writes themselves.
+/// That is because a client whose write was refused may have to settle it before it can acknowledge
+/// later answers.
 public final class AnswerBudget {
   private static final long ONLY_FOR_SETTLING = WriteLimits.MAX_ANSWER_BYTES / 16;
   private static final long WARNING_BYTES = WriteLimits.MAX_ANSWER_BYTES / 4;
   private static final int NAMED_LEASES = 5;
   private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
 
-  /// Stands for all callers who have all rights.
+  /// The user id under which all callers with all rights are counted.
   private static final long UNRESTRICTED = 0;
 
   private final ServedGroup served;
@@ -43,9 +44,11 @@ public final class AnswerBudget {
     this.served = served;
   }
 
-  /// Continues if the answer to a command fits into the budget. Otherwise the call fails.
+  /// Calls `then` if the answer to a command fits into the budget for stored answers. Otherwise the
+  /// call fails.
   ///
-  /// @param then takes the callback for the command. The answer counts until that is called
+  /// @param then takes the callback for the command. The largest possible answer counts against the
+  ///   budget until that callback is called
   void admit(
       Caller caller,
       SessionId.Sequence sequence,

@@ -10,19 +10,19 @@ public final class CheckProgress {
   private @Nullable Piece next;
   private OptionalLong endedAt = OptionalLong.empty();
 
-  /// This replica has read a piece.
+  /// Records that this replica has read one piece of the corruption check.
   public void onRead(Piece.Hash hash, long now) {
     next = hash.next();
     endedAt = next == null ? OptionalLong.of(now) : endedAt;
   }
 
-  /// The replicas differ. The next check begins at the start, so that it finds the same difference
-  /// again if the alarm was only disarmed.
+  /// Records that the check has found a difference between the replicas. The next check begins at
+  /// the start, so that it finds the same difference again if the alarm was only disarmed.
   public void onDifference() {
     next = null;
   }
 
-  /// Null unless a check is under way.
+  /// Returns the piece that the corruption check reads next; null unless a check is under way.
   public @Nullable Piece next() {
     return next;
   }

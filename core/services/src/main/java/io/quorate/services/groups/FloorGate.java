@@ -43,6 +43,8 @@ final class FloorGate {
                 });
   }
 
+  /// Proposes the command that sets the group's revision floor.
+  ///
   /// @param then runs after a success and after a failure
   private void propose(Runnable then) {
     long highest = served.store().revision();

@@ -9,7 +9,8 @@ import io.quorate.store.cluster.following.Following;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps clients away from a group while it follows an etcd, and tells operators how far it is.
+/// Keeps clients away from a group while it follows an etcd, and tells operators how far the
+/// copying has come.
 public final class FollowingGate {
   private static final long NANOS_PER_MILLI = 1_000_000;
 

@@ -36,12 +36,13 @@ public final class GroupLoad {
     return calls;
   }
 
-  /// The rate of the last ten seconds.
+  /// The calls per second, averaged over the last ten seconds.
   public double callsPerSecond(long now) {
     return recentCalls(now) * 1e9 / WINDOW_NANOS;
   }
 
-  /// The calls of the last ten seconds. It assumes that the previous window's calls came evenly.
+  /// Estimates the number of calls in the last ten seconds, assuming that the calls of the previous
+  /// ten-second window came evenly.
   public double recentCalls(long now) {
     advance(now);
     double elapsed = (double) Math.floorMod(now, WINDOW_NANOS) / WINDOW_NANOS;

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// A node has only the replicas that the confirmed eras assign to it. So while it joins or leaves,
 /// it may lack a group that exists. Only the directory records whether a group is deleted.
 public final class GroupRegistry {
-  /// Starts what serves the clients of a group on this node.
+  /// Starts the services that serve the clients of a group on this node.
   public interface Starter {
     ServedGroup start(String name, Group<Outcome> group);
   }
@@ -48,7 +48,8 @@ public final class GroupRegistry {
   private final Starter starter;
   private final Consumer<LoadingReplica> onLoading;
 
-  /// Null if the operator has turned the guard off.
+  /// The guard that keeps this node from serving a group that was recovered without it; null if the
+  /// operator has turned the guard off.
   private final @Nullable OldVoterGuard oldVoters;
 
   /// The groups that are open here, by number, with `default` as the first one.
@@ -63,10 +64,11 @@ public final class GroupRegistry {
   /// The replicas of restored groups that are not served yet, by number.
   private final Map<Integer, LoadingReplica> loading = new TreeMap<>();
 
-  /// The directory that [#served] follows.
+  /// The version of the directory of groups that [#served] was last updated to.
   private GroupDirectory directory = GroupDirectory.EMPTY;
 
-  /// The groups of that directory, by number and by name. Each forwarded call looks them up.
+  /// The groups of [#directory], indexed by number and by name, because each forwarded call looks
+  /// them up.
   private final Map<Integer, GroupEntry> listed = new TreeMap<>();
 
   private final Map<String, GroupEntry> listedByName = new TreeMap<>();
@@ -81,6 +83,8 @@ public final class GroupRegistry {
   /// The listener of each group, by its number. It runs when the group's limits may have changed.
   private final Map<Integer, Runnable> limitListeners = new TreeMap<>();
 
+  /// Creates a registry that serves only the group `default` until [#open] is called.
+  ///
   /// @param onLoading takes each replica of a restored group when it is opened
   /// @param servesWithoutDefault whether to skip the [OldVoterGuard]
   public GroupRegistry(
@@ -129,7 +133,7 @@ public final class GroupRegistry {
     }
   }
 
-  /// Passes on the limits of a group, now and after each change.
+  /// Passes the limits of a group to a listener, now and after each change.
   public void followLimits(int number, Consumer<GroupLimits> listener) {
     limitListeners.put(number, () -> listener.accept(directory.limitsOf(number)));
     listener.accept(directory.limitsOf(number));
@@ -146,8 +150,9 @@ public final class GroupRegistry {
     return !mayOpenSuccessor && store.groups().equals(directory) && store.plan().equals(plan);
   }
 
-  /// Runs an action at the beginning of the next turn, when this node has opened all groups that
-  /// its directory has by then. The node's groups cannot change while it applies entries.
+  /// Runs an action at the beginning of the next turn of the node loop, after this node has opened
+  /// all groups that its directory has by then. The action has to wait because the node's set of
+  /// groups cannot change while the node applies entries.
   public void whenCurrent(Runnable action) {
     node.after(
         0,
@@ -175,8 +180,8 @@ public final class GroupRegistry {
     }
     var ended = new TreeSet<Integer>();
     for (var group : node.groups()) {
-      // A group above the directory's last number has not ended. After a restart, the journal may
-      // know groups whose creation this node has not applied again yet.
+      // A group whose number is above the directory's last number is not treated as deleted. After
+      // a restart, the journal may know groups whose creation this node has not applied again yet.
       if (group.number() != Node.DEFAULT_GROUP && group.number() <= directory.lastNumber()) {
         ended.add(group.number());
       }
@@ -209,7 +214,9 @@ public final class GroupRegistry {
     }
   }
 
-  /// @param hasMoved whether the group still exists
+  /// Stops serving a group on this node, and ends its streams.
+  ///
+  /// @param hasMoved whether the group still exists, on other nodes
   private void retire(int number, boolean hasMoved) {
     limitListeners.remove(number);
     loading.remove(number);
@@ -257,7 +264,7 @@ public final class GroupRegistry {
         return false;
       }
     } else if (group != null && own.era() > group.replica().id().era()) {
-      return false; // this node has missed that it was removed, and added again
+      return false; // this node has missed being removed from the group and added again
     } else if (node.table().isRetired(entry.number())) {
       return false;
     } else if (group == null && own.era() == 1) {
@@ -363,7 +370,7 @@ public final class GroupRegistry {
         };
   }
 
-  /// Whether the calls for a group go to another node.
+  /// Whether the calls for a group are forwarded to another node.
   public boolean isElsewhere(int number) {
     return locate(number) instanceof GroupLocation.Elsewhere;
   }
@@ -441,7 +448,8 @@ public final class GroupRegistry {
     return byName.get(name);
   }
 
-  /// The same by the number of the group.
+  /// Returns this node's replica of the group with the given number, fit or not; null if it is not
+  /// open here.
   public @Nullable ServedGroup numbered(int number) {
     return served.get(number);
   }
@@ -455,7 +463,8 @@ public final class GroupRegistry {
     find(() -> named(name), () -> directory.numberOf(name), failed, then);
   }
 
-  /// The same by the number of a group that exists or existed.
+  /// Finds a group that exists or existed by its number, even if this node has not heard of it yet.
+  /// Fails if the group exists without a replica here.
   ///
   /// @param then takes the group; null if it is deleted
   public void find(int number, Consumer<CallFailure> failed, Consumer<@Nullable ServedGroup> then) {
@@ -476,7 +485,8 @@ public final class GroupRegistry {
       then.accept(known);
       return;
     } else if (ofDefault.group().fitness() != Fitness.FIT && listed.get().isPresent()) {
-      failed.accept(CallFailure.NO_REPLICA); // no barrier would pass
+      // The replica of `default` is not fit, so no read barrier would pass.
+      failed.accept(CallFailure.NO_REPLICA);
       return;
     }
     ofDefault

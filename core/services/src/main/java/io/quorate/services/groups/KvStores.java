@@ -35,6 +35,8 @@ public final class KvStores implements Node.StateMachines<Outcome> {
     this(ports, ofOthers, limits, limits.versionCacheBytes() + limits.valueCacheBytes(), onOpened);
   }
 
+  /// Creates the stores of a node, with an explicit limit for the caches of small groups.
+  ///
   /// @param ports the ports of the group `default`
   /// @param ofOthers the storage of all other groups
   /// @param limits the limits of the group `default`. All other groups together get as much memory
@@ -93,7 +95,8 @@ public final class KvStores implements Node.StateMachines<Outcome> {
     return store;
   }
 
-  /// Drops the store of a group from the unserved ones, because no services will ask for it.
+  /// Drops the store of a group from the stores that wait for their services, because no services
+  /// will ask for it.
   void forget(int group) {
     unserved.remove(group);
   }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Moves the leader of a group for an operator, and waits for the new one.
+/// Moves the leader of a group for an operator, and waits for the new leader.
 public final class LeaderMoves {
   /// How long automatic moves of leaders are suspended after an operator has moved one. The
   /// operator may have a plan for all leaders.
@@ -26,7 +26,7 @@ public final class LeaderMoves {
 
   /// Asks for a transfer of leadership, and waits for two election timeouts or longer. A leader
   /// silently cancels the transfer after one election timeout. If the target took over at the last
-  /// moment, this node learns of it within another one.
+  /// moment, this node learns of it within a second election timeout.
   ///
   /// @param target the node of a voter
   /// @param then takes whether the target has taken over
@@ -58,7 +58,8 @@ public final class LeaderMoves {
         });
   }
 
-  /// A transfer ends when any node becomes the leader.
+  /// Ends all pending transfers of leadership as soon as any node becomes the leader, and reports
+  /// to each whether its target has won.
   private void onLeadership() {
     var leader = group.leadership().leader();
     if (leader != null) {

@@ -21,18 +21,20 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The open streams of a group. It ends them when this replica cannot serve them, so that their
-/// clients continue at another node: when the replica is not [fit][Fitness], and earlier for
-/// clients that require a leader (`hasleader`; etcd-19, 20).
+/// The open streams of a group. This class ends them when this replica cannot serve them, so that
+/// their clients continue at another node. All streams end when the replica is not [fit][Fitness].
+/// The streams of clients that require a leader end earlier (`hasleader`; etcd-19, 20).
 public final class LeaderlessStreams {
-  /// Consecutive checks without a leader, an election timeout apart, after which the streams end.
+  /// The number of consecutive checks, an election timeout apart, that must find no leader before
+  /// the streams that require a leader are ended.
   private static final int MAX_MISSES = 3;
 
   private final Scheduler node;
   private final Group<Outcome> group;
   private final Map<StreamRpc.Responses, StreamRpc.Requests> streams = new LinkedHashMap<>();
 
-  /// All open streams, also those that need no leader; null while one is being opened.
+  /// The request handlers of all open streams, including streams that need no leader. A handler is
+  /// null while its stream is being opened.
   private final Map<StreamRpc.Responses, StreamRpc.@Nullable Requests> all = new LinkedHashMap<>();
 
   /// The streams that read only this replica's present state.
@@ -67,7 +69,7 @@ public final class LeaderlessStreams {
     return group.leadership().leader() != null;
   }
 
-  /// Opens a stream that follows the group, unless the replica is unfit.
+  /// Opens a stream that needs this replica to keep up with its group, unless the replica is unfit.
   ///
   /// @param opening creates the handler of the stream's requests, which is notified when the stream
   ///   ends
@@ -126,7 +128,8 @@ public final class LeaderlessStreams {
     endAll(RpcError.of(CallFailure.NO_REPLICA));
   }
 
-  /// Adds a listener that ends other calls without a time limit, together with all streams.
+  /// Adds a listener that is called whenever all streams are ended. The listener ends other calls
+  /// that have no time limit.
   public void whenAllEnd(Consumer<RpcError> listener) {
     endListeners.add(listener);
   }

@@ -7,8 +7,8 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.restore.GroupLoader;
 import io.quorate.store.etcd.request.Outcome;
 
-/// The replica of a restored group, until the group has its name and this replica has all data. It
-/// has no services. So no call reads it, no lease expires, and nothing compacts it.
+/// The replica of a restored group, until the group has its name and this replica has all data.
+/// Such a replica has no services, so no call reads it, no lease expires, and nothing compacts it.
 public record LoadingReplica(
     GroupEntry entry, Group<Outcome> group, KvStore store, PartOrder parts) {
   static LoadingReplica of(Scheduler node, GroupEntry entry, Group<Outcome> group, KvStore store) {

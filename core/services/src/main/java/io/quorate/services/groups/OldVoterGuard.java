@@ -23,6 +23,8 @@ final class OldVoterGuard {
   private final Consumer<Runnable> whenCurrent;
   private final List<Group<?>> waiting = new ArrayList<>();
 
+  /// Creates the guard for one start of a node.
+  ///
   /// @param whenCurrent runs an action once the node has closed the groups that its directory lacks
   OldVoterGuard(Node<?> node, Consumer<Runnable> whenCurrent) {
     this.node = node;

@@ -9,8 +9,8 @@ import io.quorate.node.Node;
 import java.util.Comparator;
 import java.util.TreeMap;
 
-/// The field `disks` of response headers: a part of the node id and of the disk id of each of the
-/// oldest members.
+/// Encodes the field `disks` of response headers, which holds a part of the node id and a part of
+/// the disk id of each of the oldest members.
 ///
 /// A cluster that is restored or founded again can have the node ids of its predecessor, but never
 /// its disks. The oldest members are chosen because a growing cluster keeps them.

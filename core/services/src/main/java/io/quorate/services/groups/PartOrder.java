@@ -7,7 +7,8 @@ import java.util.function.LongSupplier;
 /// Puts the parts of a restore that arrive at this node back into their order. A client sends
 /// several at a time, and one may overtake another on its connection.
 ///
-/// This only saves work: the store refuses a part that is out of order, and the client repeats it.
+/// The reordering only saves work: the store refuses a part that is out of order, and the client
+/// repeats it.
 public final class PartOrder {
   /// After this time, a part is proposed even if its predecessor has not arrived.
   private static final long PATIENCE_NANOS = 1_000_000_000;
@@ -26,15 +27,15 @@ public final class PartOrder {
     this.appliedParts = appliedParts;
   }
 
-  /// From now on, a part waits until its predecessor is applied.
+  /// Makes each later part wait until its predecessor is applied, not just proposed.
   public void forbidOverlap() {
     mayOverlap = false;
   }
 
-  /// Runs an action when it is the turn of a part.
+  /// Runs the action that proposes a part of a restore, as soon as the part is next in order.
   public void add(long index, Runnable propose) {
     if (waiting.putIfAbsent(index, propose) != null) {
-      propose.run(); // a repetition
+      propose.run(); // the client has repeated a part that is still waiting
       return;
     }
     release();

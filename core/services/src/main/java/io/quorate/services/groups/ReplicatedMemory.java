@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// The memory of the replicated state that clients create on this node. No eviction can free it, so
-/// it may take half of the accounts' limit, which the groups share by the rule of [SharedBudget].
+/// The memory of the replicated state that clients create on this node. No eviction can free this
+/// memory, so it is limited to half of the accounts' limit, which the groups share by the rule of
+/// [SharedBudget].
 ///
 /// A node refuses growth before it proposes it. Applying a command never checks this limit, so
 /// replicas cannot diverge. Other replicas may have a smaller heap or more groups, so they report
@@ -70,12 +71,12 @@ public final class ReplicatedMemory {
     }
   }
 
-  /// Whether a group may add state of a kind. A kind that takes little may always grow, so that too
-  /// many leases do not stop the writes that would revoke them.
+  /// Whether a group may add replicated state of the given kind. A kind that takes little memory
+  /// may always grow, so that too many leases do not stop the writes that would revoke them.
   boolean allows(ServedGroup group, Kind kind) {
     long ofKind = kind.bytesIn(group.store());
     if (ofKind < accounts.limit() / 2 / WriteLimits.MAX_GROUPS) {
-      return true; // each group may hold this much, and most writes end here
+      return true; // each group may always hold this much, so most writes need no further check
     }
     return ofKind < measure(group) / 8
         || (partOf(group).fits(0) && !group.group().memberLacksMemory());

@@ -84,6 +84,8 @@ public final class ServedGroup {
   private Supplier<Protection> protection = () -> Protection.NONE;
   private long termsBefore;
 
+  /// Creates the view of a group that the services of this node use.
+  ///
   /// @param maxRequestBytes maximum size of a command
   public ServedGroup(
       Node<Outcome> node,
@@ -173,7 +175,7 @@ public final class ServedGroup {
     return store;
   }
 
-  /// The streams that end when no leader is known.
+  /// Returns the registry of the group's open streams, which ends them when no leader is known.
   public LeaderlessStreams leaderless() {
     return leaderless;
   }
@@ -195,7 +197,7 @@ public final class ServedGroup {
     return load;
   }
 
-  /// The reads that this replica has begun at once, thanks to local reads.
+  /// The counter of reads that this replica has begun without a barrier, thanks to local reads.
   public GroupLoad localReads() {
     return localReads;
   }
@@ -231,8 +233,8 @@ public final class ServedGroup {
     return quota;
   }
 
-  /// Raises the terms that clients see above those of the groups that this group has replaced.
-  /// These groups have had the given number of eras.
+  /// Raises the terms that clients see, so that they lie above the terms of the groups that this
+  /// group has replaced. `eras` is the number of eras that those groups have had.
   public void continueTermsAfter(int eras) {
     termsBefore = (long) eras << Integer.SIZE;
   }
@@ -313,7 +315,9 @@ public final class ServedGroup {
         rpcs.refuseWhile(name, this::refusal);
         floor.delay(name, rpcs);
       } else if (rpcs.streams().containsKey(name)) {
-        rpcs.refuseWhile(name, () -> isCorrupt() ? CORRUPT : null); // a backup
+        // A stream that is served while the group follows an etcd is a backup, which a corrupt
+        // replica must refuse.
+        rpcs.refuseWhile(name, () -> isCorrupt() ? CORRUPT : null);
       }
     }
   }
@@ -335,7 +339,7 @@ public final class ServedGroup {
     return following;
   }
 
-  /// The offered methods, without a check of rights.
+  /// The methods that this group offers to clients. They do not check the caller's rights.
   public RpcMethods rpcs() {
     return rpcs;
   }
@@ -432,7 +436,8 @@ public final class ServedGroup {
             call::onFailure);
   }
 
-  /// Continues if this replica is fit, once it no longer awaits `default`.
+  /// Runs `then` if this replica is fit, and otherwise fails the call. If the replica still awaits
+  /// `default`, the check waits for that first.
   private void whenFit(Callback<?> call, Runnable then) {
     if (group.awaitsDefault()) {
       whenConfirmed(call, () -> whenFit(call, then));
@@ -456,7 +461,8 @@ public final class ServedGroup {
     }
   }
 
-  /// Whether a command may carry an authority. Otherwise the call gets the failure.
+  /// Whether a command may be proposed with the given authority. If it may not, the call is failed
+  /// with the reason.
   public static boolean isUsable(Caller caller, Authority authority, Callback<Outcome> call) {
     if (caller.isOutdated()) {
       call.onResult(new Outcome.Failed(Failure.POLICY_CHANGED));
@@ -479,8 +485,9 @@ public final class ServedGroup {
     return refusal == null;
   }
 
-  /// Continues once the replica no longer [awaits `default`][Group#awaitsDefault]. After a usual
-  /// start that takes one barrier. If `default` has no quorum, the call fails without effect.
+  /// Runs `then` once the replica no longer [awaits `default`][Group#awaitsDefault]. After a usual
+  /// start of the node, the wait lasts for one read barrier. If `default` has no quorum, the call
+  /// fails without effect.
   public void whenConfirmed(Callback<?> call, Runnable then) {
     Runnable look =
         () -> {
@@ -497,12 +504,13 @@ public final class ServedGroup {
     }
   }
 
-  /// Answers a call with the result of its command.
+  /// Returns a callback that answers a call with the result of its command.
   public Callback<Outcome> replyTo(Rpc.Reply reply) {
     return replyTo(reply, outcome -> answer(outcome, reply));
   }
 
-  /// Passes the result of a command on. A failure fails the call.
+  /// Returns a callback that passes the result of a command to `then`, and fails the call if the
+  /// command fails.
   public static Callback<Outcome> replyTo(Rpc.Reply reply, Consumer<Outcome> then) {
     return new Callback<>() {
       @Override
@@ -528,8 +536,8 @@ public final class ServedGroup {
     }
   }
 
-  /// Continues when this node has applied everything that was completed before this call. If the
-  /// barrier fails, the call fails.
+  /// Runs `then` after a read barrier, that is, when this node has applied everything that was
+  /// completed before this call. If the barrier fails, the call fails.
   public void afterBarrier(Rpc.Reply reply, Runnable then) {
     afterBarrier(replyTo(reply), then);
   }

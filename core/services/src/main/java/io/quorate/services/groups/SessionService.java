@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// Opens sessions, and settles and acknowledges their requests. A node keeps no state of a session
 /// outside the store, so each request may go to any node.
 ///
-/// A node checks the salt of an id before it proposes a command, because a session never changes
-/// its salt. Whether the session still exists is decided again when the command is applied.
+/// A node checks the salt in a session's id before it proposes a command, because a session never
+/// changes its salt. Whether the session still exists is decided again when the command is applied.
 public final class SessionService {
   public static final MethodTable<SessionService> METHODS =
       MethodTable.of(
@@ -50,20 +50,21 @@ public final class SessionService {
     return answerBudget;
   }
 
-  /// Whether a transaction across groups may begin, whose outcome will be stored here.
+  /// Whether the budget for stored answers has room for the outcome of a new transaction across
+  /// groups, which this group would store.
   public boolean hasRoom(Caller caller, SessionId.Sequence sequence) {
     return answerBudget.fits(caller, sequence, false);
   }
 
-  /// The command for a request of a session.
+  /// Builds the command for a request that belongs to a session.
   public static Command command(CommandType type, SessionId.Sequence sequence, Bytes request) {
     return new Command(
         type, sequence.session().number(), sequence.number(), sequence.acknowledged(), request);
   }
 
-  /// Continues if a command of this session may be proposed.
+  /// Runs `then` if a command of the given session may be proposed in this group.
   ///
-  /// @param call gets the failure otherwise
+  /// @param call gets the failure if the session is refused
   public void admit(SessionId session, Callback<Outcome> call, Runnable then) {
     if (!session.mayBeOf(served.node().members().cluster())) {
       call.onResult(new Outcome.Failed(Failure.FOREIGN_SESSION));
@@ -73,7 +74,8 @@ public final class SessionService {
       var salt = saltOf(session);
       if (salt.isPresent()) {
         check(session, salt, call, then);
-      } else { // this replica may be behind
+      } else {
+        // The session is unknown here, but this replica may be behind.
         served.afterBarrier(call, () -> check(session, saltOf(session), call, then));
       }
     }
@@ -98,10 +100,10 @@ public final class SessionService {
     return served.store().subject(Sessions.class);
   }
 
-  /// Continues if the caller may use an [admitted][#admit] session. Only the session's own group
+  /// Runs `then` if the caller may use an [admitted][#admit] session. Only the session's own group
   /// can check that.
   ///
-  /// @param call gets the failure otherwise
+  /// @param call gets the failure if the session belongs to another user
   public void requireOwner(Caller caller, long session, Callback<Outcome> call, Runnable then) {
     var user = caller.permit().user();
 
@@ -116,7 +118,7 @@ public final class SessionService {
 
   /// Opens a session on a lease.
   ///
-  /// @param ttlSeconds the TTL with which the lease is to be granted; 0 if it exists
+  /// @param ttlSeconds the TTL with which the lease is to be granted; 0 if the lease already exists
   public void open(Caller caller, long lease, long ttlSeconds, Rpc.Reply reply) {
     long salt = served.node().random().nextLong() >>> (Long.SIZE - SessionId.SALT_BITS);
     var open = new SessionCommands.Open(lease, salt, ttlSeconds);
@@ -130,8 +132,8 @@ public final class SessionService {
       served.answer(outcome, reply);
       return;
     }
-    // The id uses the stored salt, because the store ignores the proposed salt below the feature
-    // level that introduces salts.
+    // The session's id uses the stored salt, because the store ignores the proposed salt below the
+    // feature level that introduces salts.
     long salt = stored().saltOf(done.position()).orElse(open.salt());
     var session =
         new SessionId(served.node().members().cluster() ^ salt, served.number(), done.position());

@@ -42,7 +42,8 @@ final class StoreInspection {
       } else if (ofDefault.list().stream().anyMatch(other -> !other.equals(own))) {
         throw replaced(stored);
       } else if (inspection.others.exists()) {
-        throw stored.mismatch("is empty"); // it is created before any other group
+        // The store of `default` is created before that of any other group.
+        throw stored.mismatch("is empty");
       }
       for (var each : directories.entrySet()) {
         if (each.getKey() != Node.DEFAULT_GROUP) {

@@ -1,6 +1,7 @@
 package io.quorate.services.groups;
 
-/// The figures of a group that is a tree. Connections and watches are counted for this replica.
+/// The numbers of znodes, connections and watches of a group that is a ZooKeeper tree. Connections
+/// and watches are counted only for this replica.
 public final class TreeCounts {
   private long znodes;
   private long ephemerals;
@@ -12,7 +13,7 @@ public final class TreeCounts {
     return znodes;
   }
 
-  /// The ephemeral ones among the [#znodes].
+  /// The number of ephemeral znodes among the [#znodes].
   public long ephemerals() {
     return ephemerals;
   }

@@ -31,8 +31,9 @@ public final class TreeRestrictions {
     images++;
   }
 
-  /// Answers whether the tree is restricted: at once, unless it has to be scanned. If the scan
-  /// fails, the tree counts as restricted.
+  /// Tells `then` whether the tree is restricted, that is, has held znodes that ACLs protect. The
+  /// answer comes at once, unless the tree has to be scanned. If the scan fails, the tree counts as
+  /// restricted.
   public void ask(Consumer<Boolean> then) {
     isRestricted |= store.subject(Tree.class).wasRestricted();
     if (isRestricted || isScanned || store.kind() != GroupKind.TREE) {

@@ -37,8 +37,8 @@ final class ActiveLessor {
 
   private static final int MAX_EXPIRIES_IN_FLIGHT = 2_000;
 
-  /// Maximum interval between two checks. Every TTL is longer, so one timer is enough for all
-  /// leases.
+  /// The maximum interval between two checks for expired leases. Every TTL is longer, so one timer
+  /// is enough for all leases.
   private static final long MAX_SLEEP_NANOS = 500_000_000;
 
   /// A lease whose renewal waits for its barrier is checked again after this time.
@@ -52,7 +52,7 @@ final class ActiveLessor {
     /// The granted TTL, but at least the minimum.
     final long ttlSeconds;
 
-    /// Orders leases with equal deadlines by age.
+    /// A sequence number that orders leases with equal deadlines by age.
     final long order;
 
     /// When the lease expires, and when to check it next.
@@ -60,7 +60,7 @@ final class ActiveLessor {
 
     long due;
 
-    /// Renewals that wait for a barrier.
+    /// The number of renewals of this lease that wait for a read barrier.
     int renewals;
 
     boolean isExpiring;
@@ -86,7 +86,7 @@ final class ActiveLessor {
   private final LeaseCounters counters;
   private final TreeMap<Long, Lease> leases = new TreeMap<>();
 
-  /// Leases whose expiry is not proposed.
+  /// The leases whose expiry has not been proposed, ordered by the time of their next check.
   private final TreeSet<Lease> byDue = new TreeSet<>(BY_DUE);
 
   private long nextOrder;
@@ -112,7 +112,8 @@ final class ActiveLessor {
     store.leases().ttls().forEach(this::onGranted);
   }
 
-  /// Schedules the next tick command, as long as there are long leases.
+  /// Schedules the next tick command, with which the log counts the time that long leases have
+  /// used. Ticks continue as long as there are long leases.
   private void planTick() {
     if (isTicking || hasEnded || store.leases().starts().isEmpty()) {
       return;
@@ -178,7 +179,7 @@ final class ActiveLessor {
             .anyMatch(lease -> lease.deadline - now < lease.ttlSeconds * (NANOS_PER_SECOND / 2));
   }
 
-  // Lease events
+  // The methods below react when a lease is granted or ends.
 
   void onGranted(long id, long ttlSeconds) {
     var lease = new Lease(id, Math.max(ttlSeconds, minTtlSeconds(node.timing())), nextOrder++);
@@ -218,7 +219,7 @@ final class ActiveLessor {
     asking.forEach(each -> each.accept(state));
   }
 
-  // Requests
+  // The methods below answer renewals, and requests for the remaining time of a lease.
 
   void onRequest(
       boolean renew, long id, Authority authority, Consumer<@Nullable LeaseState> answer) {
@@ -300,7 +301,7 @@ final class ActiveLessor {
     answer.accept(new LeaseState(lease.ttlSeconds, lease.ttlSeconds * NANOS_PER_SECOND));
   }
 
-  // Expiry
+  // The methods below expire the leases that are due.
 
   /// Schedules a check for the next due lease.
   private void sleep() {
@@ -334,8 +335,8 @@ final class ActiveLessor {
     return !byDue.isEmpty() && byDue.first().due <= node.now();
   }
 
-  /// Runs a barrier before leases expire. After a pause or a partition, this node may have missed
-  /// renewals or a new lessor.
+  /// Runs a read barrier before expiring leases, because after a pause or a partition, this node
+  /// may have missed renewals or a new lessor.
   private void confirm() {
     isConfirming = true;
     group.barrier(

@@ -11,17 +11,17 @@ public final class LeaseCounters {
     return granted;
   }
 
-  /// Leases revoked by clients.
+  /// The number of leases that clients have revoked.
   public long revoked() {
     return revoked;
   }
 
-  /// Leases whose TTL ended.
+  /// The number of leases that have expired.
   public long expired() {
     return expired;
   }
 
-  /// Renewals by this node as the lessor.
+  /// The number of renewals that this node has served as the lessor.
   public long renewed() {
     return renewed;
   }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// replaced without knowing it does no harm: it answers only after a barrier, and its expiry
 /// commands have an outdated number. So only the current lessor expires a lease (L6).
 public final class Lessor implements LeaseHandler, LeaseObserver {
-  /// The lessorship is requested again after this time.
+  /// The delay after which a failed attempt to become the lessor is repeated.
   private static final long RETRY_NANOS = 100_000_000;
 
   private final Node<Outcome> node;
@@ -77,7 +77,7 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
     return active == null ? List.copyOf(store.leases().ttls().keySet()) : active.byRemainingTime();
   }
 
-  // Changes of the lessor
+  // The methods below acquire and end this node's lessorship.
 
   private void onLeadership(Leadership now) {
     if (ownLeadership != null
@@ -105,7 +105,7 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
     if (ownLeadership == null) {
       return;
     } else if (store.following().phase().isClosed()) {
-      end(); // etcd keeps the time, and each lease gets its full TTL when the group opens
+      end(); // the followed etcd expires the leases; each gets its full TTL when the group opens
       return;
     } else if (active != null && active.isCurrent()) {
       return;
@@ -128,7 +128,8 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
     active = new ActiveLessor(node, group, store, locks, present, counters);
   }
 
-  /// Runs a barrier first, because the next number depends on all earlier entries.
+  /// Runs a read barrier, and then proposes this node as the lessor. The barrier comes first
+  /// because the next lessor's number depends on all earlier entries.
   private void confirm() {
     isAcquiring = true;
     long attempt = ++attempts;
@@ -172,7 +173,7 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
     }
   }
 
-  // Requests
+  // The methods below handle renewals, and requests for the remaining time of a lease.
 
   /// Encodes an authority for [Group#askLessor]. The anonymous authority is encoded as empty bytes,
   /// because versions without users know only that encoding.
@@ -180,7 +181,7 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
     return authority.equals(Authority.ANONYMOUS) ? Bytes.EMPTY : Authority.CODEC.encode(authority);
   }
 
-  /// Returns null if the bytes are malformed.
+  /// Decodes an authority that [#encoded] has encoded. Returns null if the bytes are malformed.
   private static @Nullable Authority decoded(Bytes authority) {
     try {
       return authority.length() == 0
@@ -209,7 +210,7 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
     return active != null && active.hasLeaseRunningOut();
   }
 
-  // Lease events
+  // The methods below react to the store's reports about granted and ended leases.
 
   @Override
   public void onGrant(long lease, long ttlSeconds) {

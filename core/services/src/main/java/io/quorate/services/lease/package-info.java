@@ -1,4 +1,4 @@
-/// Measures the time of leases.
+/// Measures the remaining time of leases, and expires them.
 ///
 /// Grants, revocations and expiries are commands, and none of them contains a clock value. Only one
 /// node measures time, the *lessor*:
@@ -17,7 +17,7 @@
 ///
 /// So a client can rely on a lease until its TTL has passed since the client *sent* its last
 /// successful renewal. There is no promise how soon after that the lease ends. Usually it takes
-/// less than a second, but a new lessor gives each short lease its whole TTL again. A long one
+/// less than a second, but a new lessor gives each short lease its whole TTL again. A long lease
 /// keeps its remaining time, to within two ticks: see [io.quorate.store.etcd.lease.LeaseTime].
 @NullMarked
 package io.quorate.services.lease;

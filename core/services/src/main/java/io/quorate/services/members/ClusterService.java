@@ -61,7 +61,9 @@ final class ClusterService {
   private final int maxLearners;
   private final BooleanSupplier isRemoved;
 
-  /// @param served the group which the calls name; it only gives the headers
+  /// Creates etcd's `Cluster` service for one group.
+  ///
+  /// @param served the group that the calls name; it is used only for the headers of responses
   /// @param isRemoved whether another node has told this one that it is removed
   ClusterService(
       ServedGroup served,

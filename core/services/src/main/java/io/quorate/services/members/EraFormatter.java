@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 final class EraFormatter {
   private EraFormatter() {}
 
-  /// Such as "era 2 begins: zab; voters n1, n2; learners n3".
+  /// Describes the beginning of an era, for example "era 2 begins: zab; voters n1, n2; learners
+  /// n3".
   static String beginning(Era era, Members members) {
     var placed = Placement.of(era);
     var text =

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// an added id is bound to that id. A founder's id is never bound in this way, because it may have
 /// voted.
 ///
-/// A request starts at most one step, and is answered at once. The node repeats it until it is
-/// accepted.
+/// A request starts at most one step of the join, and is answered at once. The joining node repeats
+/// its request until it is accepted.
 final class JoinService implements Join.Handler {
   /// The maximum number of members that an answer names. The answer has to fit into the frame of a
   /// hello.
@@ -47,16 +47,18 @@ final class JoinService implements Join.Handler {
   private final Planner planner;
   private final EtcdServices.PeerRules rules;
 
-  /// The members for whose place another data directory has asked.
+  /// The members at whose address a node with a different data directory has asked to join.
   private final Set<Long> withOtherDisk = new TreeSet<>();
 
   private boolean isBusy;
 
-  /// Why the last step has failed, and for which data directory.
+  /// Why the last step of a join has failed, and for which data directory.
   private @Nullable Setback setback;
 
   private record Setback(DiskId disk, String reason) {}
 
+  /// Creates the service that answers requests to join.
+  ///
   /// @param served the group `default`
   JoinService(ServedGroup served, Planner planner, EtcdServices.PeerRules rules) {
     this.node = served.node();

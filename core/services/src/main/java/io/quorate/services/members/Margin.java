@@ -11,7 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Which nodes the groups can lose, according to one round of reports.
+/// Computes which nodes the groups can lose without losing their quorum, from one set of reports of
+/// the nodes.
 final class Margin {
   private final SortedMap<Long, NodeReport> reports;
   private final Set<Long> up;
@@ -19,6 +20,8 @@ final class Margin {
   /// The nodes whose replicas follow their leaders, in all groups that have a quorum.
   private final Set<Long> inSync = new TreeSet<>();
 
+  /// Evaluates the reports of the nodes against the voters of all groups.
+  ///
   /// @param eras the confirmed eras of all groups
   /// @param reports the reports of the nodes that have answered, whose links therefore work in both
   ///   directions

@@ -52,6 +52,8 @@ public final class MemberServices {
   private boolean isRemoved;
   private boolean hadItsRole;
 
+  /// Creates the parts of a node that change members and protocols.
+  ///
   /// @param ofDefault the group `default`
   /// @param groups gives the groups that the node serves
   /// @param info takes log lines about normal operation
@@ -86,7 +88,8 @@ public final class MemberServices {
     follow();
   }
 
-  /// Steers a group whenever this node leads it, and adds etcd's `Cluster` to its methods.
+  /// Adds etcd's `Cluster` service to the methods of a group, and lets [Steering] move the group
+  /// toward its plan whenever this node leads it.
   public void serve(ServedGroup services) {
     services.offer(
         ClusterService.METHODS,
@@ -99,7 +102,8 @@ public final class MemberServices {
     steer(services.group());
   }
 
-  /// Steers a group whenever this node leads it.
+  /// Lets [Steering] move a group toward its planned members and protocol whenever this node leads
+  /// the group.
   public void steer(Group<?> group) {
     group.onLeadership(_ -> steering.onChange());
     group.onRejoinRequest(member -> {
@@ -153,8 +157,8 @@ public final class MemberServices {
     return Quorum.ofElectedTerms(era).suffices(voter -> node.isReachable(voter.node()));
   }
 
-  /// Whether this node has, or has had since its start, its role in all groups. It does not wait
-  /// for a placed group without a quorum.
+  /// Whether this node has its planned role (voter or learner) in all groups, or has had it at some
+  /// time since its start. A placed group without a quorum is ignored.
   public boolean hasItsRole() {
     hadItsRole =
         hadItsRole

@@ -55,6 +55,8 @@ final class MembersService {
   private final JoinService joins;
   private final PlacerTask placer;
 
+  /// Creates the `Members` service.
+  ///
   /// @param served the group `default`
   MembersService(ServedGroup served, Planner planner, JoinService joins, PlacerTask placer) {
     this.placer = placer;
@@ -110,8 +112,8 @@ final class MembersService {
         .toList();
   }
 
-  /// The only one of the named members that is not leaving. Returns null and fails the call if
-  /// there is none, or more than one.
+  /// Returns the only one of the named members that is not leaving. Returns null and fails the call
+  /// if there is none, or more than one.
   private static @Nullable NodeEntry onlyStaying(
       List<NodeEntry> named, QuorumCheck check, Rpc.Reply reply) {
     var staying = named.stream().filter(entry -> !seatOf(entry, check).isLeaving()).toList();
@@ -162,7 +164,7 @@ final class MembersService {
         && (check.isUp(entry.id()) || mayBeStarting);
   }
 
-  /// Replaces a node, unless it is up or the others cannot go on without it.
+  /// Replaces a node, unless that node is up or the other nodes cannot go on without it.
   static void replace(
       Planner planner, PlanChange.Replace change, QuorumCheck check, Planner.Result result) {
     long old = change.node();
@@ -195,7 +197,7 @@ final class MembersService {
             .setNewId(successor));
   }
 
-  // Changes under way
+  // The methods below list the changes that are under way.
 
   private void changes(Rpc.Metadata metadata, ChangesRequest request, Rpc.Reply reply) {
     var name = request.getGroup().isEmpty() ? GroupEntry.DEFAULT : request.getGroup();

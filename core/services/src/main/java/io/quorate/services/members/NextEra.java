@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 final class NextEra {
   private NextEra() {}
 
+  /// Chooses the era that follows `era` on the way to the planned members, protocol and options.
+  ///
   /// @param inStep the members that have just answered the leader and lack few entries, including
   ///   the leader
   /// @param isGone whether a node is down, and will not be back soon
-  /// @param successor chooses the first leader among voters, if the present one does not stay a
-  ///   voter
-  /// @return null if the era has to stay for now
+  /// @param successor chooses the first leader of the next era among the given voters, if the
+  ///   present leader does not stay a voter
+  /// @return the next era; null if the present era has to stay for now
   static @Nullable Era after(
       Era era,
       Target target,
@@ -45,8 +47,8 @@ final class NextEra {
     var useful = new ArrayList<>(voters);
     useful.removeIf(
         voter -> !staying.contains(voter) && !inStep.contains(voter) && isGone.test(voter.node()));
-    // The second choice keeps the present voters, so that the learners and the protocol can change
-    // even if the voters cannot change yet.
+    // Two sets of voters are tried. The second set is the present voters, so that the learners and
+    // the protocol can change even if the voters cannot change yet.
     for (var chosen : List.of(doAllVote ? staying : useful, era.voters())) {
       var answering = chosen.stream().filter(inStep::contains).toList();
       if (answering.isEmpty()) {
@@ -67,10 +69,11 @@ final class NextEra {
     return null;
   }
 
-  /// The era without a member that has asked to join again empty. That member has stopped
-  /// following, so the group loses nothing. The eras after this one add it again.
+  /// Returns the next era, without a member that has asked to join again with an empty replica.
+  /// That member has stopped following, so the group loses nothing. Later eras add the member
+  /// again.
   ///
-  /// @return null if the other voters would have no quorum
+  /// @return the next era; null if the other voters would have no quorum
   static @Nullable Era without(
       ReplicaId member, Era era, Target target, ReplicaId leader, Set<ReplicaId> inStep) {
     var voters = era.voters().stream().filter(each -> !each.equals(member)).toList();

@@ -20,7 +20,9 @@ final class PeerUrls {
 
   private PeerUrls() {}
 
-  /// @return null if they are valid
+  /// Checks that a member's peer URLs are well-formed and not too long.
+  ///
+  /// @return the objection; null if the URLs are valid
   static @Nullable Objection check(List<String> urls) {
     if (urls.isEmpty() || urls.stream().mapToLong(String::length).sum() > MAX_LENGTH) {
       return invalid(
@@ -39,7 +41,9 @@ final class PeerUrls {
     return null;
   }
 
-  /// @return null if all URLs use TLS
+  /// Checks that all peer URLs use TLS.
+  ///
+  /// @return the objection; null if all URLs use TLS
   static @Nullable Objection checkTls(List<String> urls) {
     for (var url : urls) {
       if (!url.startsWith("https://")) {
@@ -51,10 +55,11 @@ final class PeerUrls {
     return null;
   }
 
-  /// Whether a member uses one of these URLs already.
+  /// Checks that no other member already uses one of the given peer URLs. Returns the objection, or
+  /// null if the URLs are free.
   ///
   /// @param staying the members that are not leaving
-  /// @param owner the member that is to get them; 0 for a new one
+  /// @param owner the member that is to get the URLs; 0 for a new member
   static @Nullable Objection checkFree(
       List<String> urls, List<NodeEntry> staying, long owner, Members names) {
     for (var entry : staying) {
@@ -73,7 +78,7 @@ final class PeerUrls {
     return null;
   }
 
-  /// The URLs as the directory holds them.
+  /// Returns the URLs sorted and without duplicates, as the directory holds them.
   static List<String> sorted(List<String> urls) {
     return urls.stream().distinct().sorted().toList();
   }

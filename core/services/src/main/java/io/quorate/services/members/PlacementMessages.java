@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Describes in the API on which nodes the groups are.
+/// Builds the API messages that say on which nodes each group has its replicas.
 final class PlacementMessages {
   private PlacementMessages() {}
 

@@ -20,8 +20,10 @@ final class PlacementRequests implements Planner.Result {
   private final Consumer<String> info;
   private boolean isBusy;
 
+  /// Creates the task that writes this node's zone into the plan.
+  ///
   /// @param store the store of the group `default`
-  /// @param zone empty for none
+  /// @param zone this node's zone; empty for none
   PlacementRequests(
       Node<Outcome> node, ClusterView store, Planner planner, String zone, Consumer<String> info) {
     this.info = info;

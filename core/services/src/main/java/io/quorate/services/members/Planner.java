@@ -23,7 +23,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes changes into the plan in the group `default`, and waits until the groups have followed.
+/// Writes changes into the plan in the group `default`, and waits until the groups have carried
+/// them out.
 final class Planner {
   /// How long a call waits for its change to finish.
   private static final long PATIENCE_NANOS = 30_000_000_000L;
@@ -33,18 +34,20 @@ final class Planner {
     /// The client that requests the change, or the node itself.
     Caller caller();
 
-    /// The change is part of the plan.
+    /// Called when the change has become part of the plan.
     void onPlanned();
 
     void onRefused(Objection objection);
 
-    /// The change has failed, or may have.
+    /// Called when writing the change into the plan has failed, or may have failed.
     void onFailure(RpcError error);
   }
 
-  /// What a request wants, once this node is up to date.
+  /// The step that decides which change a request makes. It runs once this node's directory is up
+  /// to date.
   interface Intent {
-    /// Answers with [Result#onRefused], or continues with [Planner#propose].
+    /// Either refuses the request with [Result#onRefused], or proposes its change with
+    /// [Planner#propose].
     void decide(QuorumCheck check);
   }
 
@@ -57,6 +60,8 @@ final class Planner {
   private final boolean needsTls;
   private final Set<Waiter> waiters = new LinkedHashSet<>();
 
+  /// Creates the planner of a node.
+  ///
   /// @param served the group `default`
   /// @param needsTls whether this node accepts peers only with TLS
   Planner(ServedGroup served, Reports reports, boolean needsTls) {
@@ -67,14 +72,16 @@ final class Planner {
     this.reports = reports;
   }
 
-  /// The plan, or the one that the first change will begin with.
+  /// Returns the cluster's plan. If no change has been made yet, returns the plan with which the
+  /// first change will begin.
   ClusterPlan plan() {
     return store.plan().hasBegun()
         ? store.plan()
         : ClusterPlan.first(node.group().replica().era(), store.groups());
   }
 
-  /// The nodes, by id. Until the directory is decided, these are the founders.
+  /// Returns the nodes of the cluster, ordered by id. Until the directory of nodes is decided,
+  /// these are the founding nodes.
   List<NodeEntry> nodes() {
     if (store.plan().hasBegun()) {
       return store.directory();
@@ -82,8 +89,8 @@ final class Planner {
     var nodes = new ArrayList<NodeEntry>();
     for (var founder : node.members().nodes().values()) {
       var listed = store.directory().stream().filter(each -> each.id() == founder.id()).findAny();
-      // The peer URLs come from the flags, because the directory has only the URLs with which the
-      // cluster began.
+      // A founder's peer URLs come from the flags, because the directory has only the URLs with
+      // which the cluster began.
       nodes.add(
           listed
               .orElse(
@@ -99,7 +106,8 @@ final class Planner {
     return nodes().stream().filter(entry -> ids.contains(entry.id())).toList();
   }
 
-  /// See [PeerUrls#checkFree] and [#checkScheme].
+  /// Checks that peer URLs have an allowed scheme ([#checkScheme]) and that no other member uses
+  /// them ([PeerUrls#checkFree]). Returns null if they pass.
   @Nullable Objection checkUrls(List<String> urls, long owner) {
     var plain = checkScheme(urls);
     return plain != null ? plain : PeerUrls.checkFree(urls, staying(), owner, node.members());
@@ -130,12 +138,14 @@ final class Planner {
     return id == 0 ? 1 : id;
   }
 
-  /// Passes on which nodes are up. Needs no quorum.
+  /// Finds out which nodes are up, and passes the result to `then` as a [QuorumCheck]. This needs
+  /// no quorum.
   void survey(Consumer<QuorumCheck> then) {
     reports.collect(up -> then.accept(new QuorumCheck(plan(), store.groups(), node.members(), up)));
   }
 
-  /// Finds out which nodes are up, and brings this node's directory up to date.
+  /// Finds out which nodes are up, brings this node's directory up to date, and then lets `intent`
+  /// decide on the change. The request is refused if `default` has no quorum.
   void consider(Result result, Intent intent) {
     survey(check -> {
       var objection = check.ofEra(Node.DEFAULT_GROUP, node.group().replica().era());
@@ -150,8 +160,8 @@ final class Planner {
     });
   }
 
-  /// Proposes a change. Before the first change of a cluster, it proposes the beginning of the
-  /// plan.
+  /// Proposes a change of the plan. If this is the first change of the cluster, the command that
+  /// creates the plan is proposed first.
   void propose(PlanChange change, Result result) {
     Runnable proposing =
         () -> {
@@ -173,7 +183,8 @@ final class Planner {
     return new PlanChange.Begin(plan().of(Node.DEFAULT_GROUP).confirmed(), addresses);
   }
 
-  /// Begins the plan for a change that no operator has asked for. The attempt may fail.
+  /// Proposes the creation of the plan, if there is none yet, for a change that no operator has
+  /// asked for. The attempt may fail.
   void beginIfNeeded() {
     if (!store.plan().hasBegun()) {
       served.group().propose(beginning().command(), Callback.of(_ -> {}, _ -> {}));
@@ -202,7 +213,7 @@ final class Planner {
         why -> result.onFailure(RpcError.of(why)));
   }
 
-  /// The result of a call.
+  /// Returns a [Result] that answers a client's call with the outcome of its change.
   ///
   /// @param refusal answers the call with an objection
   Result replyTo(
@@ -231,12 +242,12 @@ final class Planner {
     };
   }
 
-  // Waiting for the groups
+  // The methods below let calls wait until the groups have carried out a change.
 
-  /// Continues once a condition holds, or fails the call after some time. The change continues in
-  /// any case.
+  /// Runs `then` once a condition holds, or fails the call after some time. The change for which
+  /// the call waits continues in either case.
   ///
-  /// @param what the change, for the message
+  /// @param what names the change in the error message
   void await(BooleanSupplier isDone, String what, Rpc.Reply reply, Runnable then) {
     if (isDone.getAsBoolean()) {
       then.run();

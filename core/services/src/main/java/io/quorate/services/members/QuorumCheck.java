@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// Checks a change against the nodes that are up now. Each method returns null if the change may go
 /// on.
 ///
-/// This view may be outdated at once, so safety does not depend on it. It only spares the operator
-/// a change that would wait forever, because [NextEra] never chooses an era that has no quorum.
+/// The view of which nodes are up may be outdated at once, so safety does not depend on it. The
+/// check only spares the operator a change that would wait forever, because [NextEra] never chooses
+/// an era that has no quorum.
 ///
 /// @param up the reports of the nodes that are up
 record QuorumCheck(
@@ -36,7 +37,7 @@ record QuorumCheck(
     return Quorum.ofElectedTerms(era).suffices(voter -> isUp(voter.node()));
   }
 
-  /// Whether a group can decide a stop-sign.
+  /// Checks that enough voters of a group are up to decide a stop-sign.
   @Nullable Objection ofGroup(int number) {
     return ofEra(number, plan.of(number).confirmed());
   }
@@ -67,7 +68,7 @@ record QuorumCheck(
             .formatted(name, down, name, name));
   }
 
-  /// etcd's rules for a new member (etcd-C5 to C7).
+  /// Checks the addition of a new member against etcd's rules (etcd-C5 to C7).
   @Nullable Objection ofAddition(boolean isLearner, int maxLearners) {
     var learners = plan.nodes(seat -> seat.isLearner() && !seat.isLeaving());
     var voters = plan.nodes(seat -> !seat.isLearner() && !seat.isLeaving());
@@ -101,7 +102,7 @@ record QuorumCheck(
     return null;
   }
 
-  /// Whether all groups can go on without a node (etcd-C8).
+  /// Checks that all groups can go on without a node that is to be removed (etcd-C8).
   @Nullable Objection ofRemoval(long node) {
     var left = plan.nodes(Seat::isVoter);
     var roles = new Roles(plan);
@@ -132,7 +133,7 @@ record QuorumCheck(
     return null;
   }
 
-  /// Whether the other nodes can take all replicas of a node.
+  /// Checks that the other nodes can take all replicas of a node that is to be drained.
   @Nullable Objection ofDrain(long node) {
     var needs = plan.shortWithout(node, groups);
     if (needs.isEmpty()) {
@@ -154,7 +155,7 @@ record QuorumCheck(
                 members.label(node)));
   }
 
-  /// Whether all replicas of a learner are in step (etcd-C13).
+  /// Checks that all replicas of a learner that is to be promoted have caught up (etcd-C13).
   @Nullable Objection ofPromotion(long node) {
     var report = up.get(node);
     if (report == null || !plan.isMember(node)) {
@@ -172,7 +173,7 @@ record QuorumCheck(
                 .formatted(members.label(node), report.currentGroups(), replicas));
   }
 
-  /// The names of those nodes that are down.
+  /// Returns the names of those of the given nodes that are down.
   String down(Collection<Long> nodes) {
     return members.labels(nodes.stream().filter(node -> !isUp(node)).toList());
   }

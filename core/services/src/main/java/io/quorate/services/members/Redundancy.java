@@ -21,12 +21,13 @@ import java.util.function.Supplier;
 /// Each check asks all nodes, and calls back with the obstacle, or with nothing if it has passed.
 /// Only availability depends on these checks, and never safety.
 public final class Redundancy {
-  /// Sorts `quorate-9` before `quorate-10`.
+  /// Orders node names by length first, so that `quorate-9` comes before `quorate-10`.
   private static final Comparator<String> NAME_ORDER =
       Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
-  /// The pause between two attempts to stop is one to three times this. It is random, so that two
-  /// nodes that want to stop do not keep blocking each other.
+  /// The shortest pause between two attempts of a node to stop. The actual pause is one to three
+  /// times as long. It is random, so that two nodes that want to stop do not keep blocking each
+  /// other.
   private static final long STOP_PAUSE_NANOS = 250_000_000;
 
   /// After another node has returned, a stop waits this long, so that probes and load balancers
@@ -41,7 +42,9 @@ public final class Redundancy {
   private boolean hasPassedRolloutCheck;
   private String lastLogged = "";
 
-  /// @param eras the confirmed era of each group, by its number
+  /// Creates the redundancy checks of a node.
+  ///
+  /// @param eras gives the confirmed era of each group, by the group's number
   Redundancy(
       Node<?> node,
       ClusterView store,
@@ -90,9 +93,9 @@ public final class Redundancy {
 
   /// Whether a rollout restarts this node last. Such a node passes the check even in a degraded
   /// cluster, because a load balancer would otherwise have no node left. A StatefulSet restarts the
-  /// nodes in descending order of their names. This node has the lowest name among those that do
-  /// not lag, so any node that the rollout stops after it is one that the cluster does not count
-  /// on.
+  /// nodes in descending order of their names. The last node is the one with the lowest name among
+  /// those that do not lag, so any node that the rollout stops after it is one that the cluster
+  /// does not count on.
   private boolean isLastInRollout(Margin margin) {
     return margin.up().stream()
         .filter(each -> !node.isLearner(each))
@@ -129,7 +132,8 @@ public final class Redundancy {
   private int votersOf(int group) {
     var plan = store.plan();
     if (!plan.groups().containsKey(group)) {
-      return 0; // no member has changed, so the group has the voters that it began with
+      // No change of members has been made, so the group has the voters that it began with.
+      return 0;
     }
     int replicas = store.groups().replicasOf(group);
     int least = replicas == 0 ? ClusterPlan.MIN_DEFAULT_VOTERS : replicas;
@@ -143,8 +147,8 @@ public final class Redundancy {
 
   /// Calls back when all groups can do without this node, and no other node is about to stop.
   ///
-  /// The node announces its stop before it asks the others. So of two nodes that try at the same
-  /// time, at least one sees the other's announcement, withdraws its own, and tries again.
+  /// The node announces its stop before it asks the other nodes. So of two nodes that try at the
+  /// same time, at least one sees the other's announcement, withdraws its own, and tries again.
   public void awaitTurnToStop(Runnable then) {
     tryToStop(false, then);
   }

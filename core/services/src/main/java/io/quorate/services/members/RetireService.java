@@ -14,7 +14,8 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import java.util.ArrayList;
 
-/// `Members/Retire`: see [Retirement].
+/// Serves the call `Members/Retire`, which retires the nodes of the cluster from which this one was
+/// recovered. See [Retirement].
 ///
 /// @param served the group `default`
 record RetireService(ServedGroup served) {

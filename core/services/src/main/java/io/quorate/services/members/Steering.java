@@ -22,7 +22,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Leads the groups whose leader is on this node to their plan, one era at a time.
+/// Moves each group that this node leads toward its planned members, protocol and options, one era
+/// at a time.
 ///
 /// A leader confirms its era in the directory once the era has decided an entry. It proposes a
 /// stop-sign only when its own directory shows that confirmation. Otherwise a leader whose
@@ -39,8 +40,9 @@ final class Steering {
   /// journal, which the clients share.
   private static final int MAX_OPEN = 16;
 
-  /// The maximum number of groups whose members a node changes at a time. The others sleep until
-  /// their turn, because the heartbeats of 1,000 groups would leave little time for catching up.
+  /// The maximum number of groups whose members a node changes at a time. The other groups sleep
+  /// until their turn, because the heartbeats of 1,000 groups would leave little time for catching
+  /// up.
   private static final int MAX_MOVING = 8;
 
   /// After this time, a group stops counting toward `MAX_MOVING`, so that a slow group does not
@@ -52,10 +54,12 @@ final class Steering {
 
   private static final int MAX_CONFIRMED_AT_ONCE = 256;
 
-  /// A stop-sign or a no-op that this node has proposed.
+  /// A stop-sign or a no-op that this node has proposed, with the term and the time of the
+  /// proposal.
   private record Proposal(long term, long at) {}
 
-  /// A member has asked to join again empty. The request is outdated after two election timeouts.
+  /// A member's request to join its group again with an empty replica. The request is outdated
+  /// after two election timeouts.
   private record Rejoin(ReplicaId member, long at) {}
 
   private final Node<Outcome> node;
@@ -67,21 +71,25 @@ final class Steering {
   /// timeout.
   private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
 
-  /// When each group got its turn, by number, until it has reached its plan.
+  /// The groups whose members this node is changing, by number, with the time at which each change
+  /// began. A group stays in the map until it has reached its plan.
   private final Map<Integer, Long> moving = new TreeMap<>();
 
-  /// By the number of the group.
+  /// The pending request of a member to join again with an empty replica, by the number of the
+  /// group.
   private final Map<Integer, Rejoin> rejoins = new TreeMap<>();
 
   private long intervalNanos = MIN_INTERVAL_NANOS;
 
   private boolean isConfirming;
 
-  /// Changes whenever a group gets a new voter.
+  /// A value that changes whenever a group gets a new voter.
   private long newVoters;
 
   private long keepsJournalsUntil = Long.MIN_VALUE;
 
+  /// Creates the steering of a node.
+  ///
   /// @param deadAfterNanos a node that has been down for this time counts as dead
   Steering(ServedGroup ofDefault, long deadAfterNanos) {
     this.deadAfterNanos = deadAfterNanos;
@@ -90,14 +98,15 @@ final class Steering {
     this.nextLook = ofDefault.tasks().timer(this::steer);
   }
 
-  /// The plan or a leader has changed.
+  /// Schedules a check of the groups soon, because the plan or a leader has changed.
   void onChange() {
     if (store.plan().hasBegun()) {
       planIn(MIN_INTERVAL_NANOS);
     }
   }
 
-  /// See [Group#onRejoinRequest].
+  /// Records that a member asks to join a group again with an empty replica. See
+  /// [Group#onRejoinRequest].
   void onRejoinRequest(int group, ReplicaId member) {
     rejoins.put(group, new Rejoin(member, node.now()));
     onChange();
@@ -161,7 +170,9 @@ final class Steering {
     return group != null && group.isLeader();
   }
 
-  /// @param unconfirmed takes the group's era if it is to be confirmed
+  /// Takes the next step that brings one group closer to its plan.
+  ///
+  /// @param unconfirmed receives the group's era if that era has to be confirmed in the directory
   /// @return whether the group has not reached its plan
   private boolean steer(
       Group<Outcome> group, GroupPlan plan, Placement wanted, Map<Integer, Era> unconfirmed) {
@@ -241,7 +252,8 @@ final class Steering {
         : null;
   }
 
-  /// Whether it is the turn of a group. `default` and a switch of protocol never wait.
+  /// Whether a group may take a step toward its plan now, given the limit on groups that change at
+  /// the same time. `default` and a switch of protocol never wait for that limit.
   private boolean mayMove(Group<Outcome> group, GroupPlan plan, Placement wanted) {
     long now = node.now();
     boolean isUrgent =
@@ -269,7 +281,8 @@ final class Steering {
     return true;
   }
 
-  /// Whether there would be no next era even if all members that are up were in step.
+  /// Whether a group's change is blocked, that is, whether [NextEra] would find no next era even if
+  /// all members that are up had caught up.
   private boolean isBlocked(Group<Outcome> group, GroupPlan plan, Placement wanted) {
     var era = group.replica().era();
     var up = new TreeSet<>(era.members());

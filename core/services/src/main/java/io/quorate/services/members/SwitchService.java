@@ -30,12 +30,15 @@ final class SwitchService {
               .auditGroups((request, _) -> List.of(request.getName()))
               .unary(SwitchService::call));
 
-  /// The clock drift of leader leases if the request names none, as for the flag.
+  /// The clock drift, in parts per million, that leader leases allow for if the request names none.
+  /// The command-line flag has the same default.
   private static final int DEFAULT_DRIFT_PPM = 10_000;
 
   private final ServedGroup served;
   private final Planner planner;
 
+  /// Creates the service that switches protocols and options.
+  ///
   /// @param served the group `default`
   SwitchService(ServedGroup served, Planner planner) {
     this.served = served;
@@ -98,9 +101,10 @@ final class SwitchService {
     }
   }
 
-  /// An era on these nodes with what the request asks for.
+  /// Builds an era with the given voters, and with the protocol and the options that a switch
+  /// request asks for.
   ///
-  /// @throws IllegalArgumentException with a sentence that says why it is not possible
+  /// @throws IllegalArgumentException with a sentence that says why the switch is not possible
   private static Era eraFor(SwitchGroupRequest request, Target present, Set<Long> voters) {
     var protocol =
         Protocols.named(

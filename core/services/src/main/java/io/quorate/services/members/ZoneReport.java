@@ -50,6 +50,8 @@ final class ZoneReport {
             "the learner zone %s has no node: add one there, or change --learner-zones"::formatted);
   }
 
+  /// Builds the table of distances between the zones; empty if no nodes are far apart.
+  ///
   /// @param group null if this node has no replica of the group in question
   static List<ZoneDistances> distances(Node<?> node, ClusterPlan plan, @Nullable Group<?> group) {
     var distances = node.distances();

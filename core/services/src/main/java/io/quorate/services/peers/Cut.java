@@ -4,9 +4,9 @@ package io.quorate.services.peers;
 /// nodes.
 public final class Cut {
   public enum Step {
-    /// Only reports the replica's state.
+    /// Asks the replica only to report its state.
     LOOK,
-    /// Reports after a barrier.
+    /// Asks the replica to report its state after a read barrier.
     BARRIER,
     /// Takes a snapshot, unless the replica holds one and has not changed since.
     TAKE,
@@ -17,13 +17,14 @@ public final class Cut {
   public enum State {
     /// The replica has not changed since its snapshot, and has no prepared writes.
     CONFIRMED,
-    /// The replica has no prepared writes, but it has changed since its snapshot, or has no
-    /// snapshot.
+    /// The replica has no prepared writes, but it has changed since it took its snapshot, or has
+    /// taken none.
     CHANGED,
     PREPARED,
     /// The barrier has failed.
     LEADERLESS,
-    /// The replica has stopped, or its node does not answer. The part is useless from now on.
+    /// The replica has stopped, or its node does not answer. This group's part of the backup is
+    /// useless from now on.
     LOST
   }
 

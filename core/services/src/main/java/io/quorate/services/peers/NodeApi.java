@@ -21,17 +21,21 @@ public final class NodeApi {
 
   public record PieceRequest(int group, Piece piece) {}
 
-  /// @param restNanos for how long the node wants to get no further piece
+  /// A node's answer to a request for the hash of a piece of its replica.
+  ///
+  /// @param restNanos how long the node wants to rest before it is asked for a further piece
   public record PieceAnswer(Piece.Hash hash, long restNanos) {}
 
+  /// A request for the decided entries of a group, beginning at the index `from`.
+  ///
   /// @param maxBytes the answer ends with the entry that reaches this size
   public record EntriesRequest(int group, long from, int maxBytes) {}
 
-  /// The rest of a message, without a length.
+  /// The codec for the remaining bytes of a message, which have no length prefix.
   private static final Codec<Bytes> REST =
       Codec.of((bytes, out) -> out.raw(bytes), in -> in.raw(in.remaining()));
 
-  /// Takes a step of a transaction in a group.
+  /// The method that executes one step of a transaction in a group.
   public static final NodeMethod<StepRequest, Outcome> STEP =
       new NodeMethod<>(
           "node/Step",
@@ -67,7 +71,7 @@ public final class NodeApi {
           Codec.of((name, out) -> out.raw(Bytes.utf8(name)), in -> REST.read(in).toUtf8()),
           Codec.of((status, out) -> out.raw(Bytes.of(status.toByteArray())), NodeApi::readStatus));
 
-  /// The hash of a piece of a replica, for the corruption check.
+  /// The method that returns the hash of a piece of a replica, for the corruption check.
   public static final NodeMethod<PieceRequest, PieceAnswer> HASH_PIECE =
       new NodeMethod<>(
           "node/HashPiece",
@@ -91,7 +95,7 @@ public final class NodeApi {
           REST,
           Codec.<Long>of((node, out) -> out.u64(node), WireReader::u64).list(Long.BYTES));
 
-  /// Decided entries from the node's journal, for a continuous backup.
+  /// The method that reads decided entries from a node's journal, for a continuous backup.
   public static final NodeMethod<EntriesRequest, List<Entry>> READ_ENTRIES =
       new NodeMethod<>(
           "node/ReadEntries",
@@ -104,8 +108,8 @@ public final class NodeApi {
               in -> new EntriesRequest(in.u32(), in.count(), in.u32())),
           Entry.LIST_CODEC);
 
-  /// A stream for one group of a backup. Each step is answered with a report, except the last one,
-  /// which is answered with the snapshot.
+  /// The streaming method through which a backup takes the snapshot of one group. Each [Cut.Step]
+  /// is answered with a report, except the last step, which is answered with the snapshot.
   public static final NodeMethod<Cut.Request, Cut.Report> CUT =
       new NodeMethod<>(
           "node/Cut",

@@ -17,6 +17,8 @@ import java.util.function.Consumer;
 public record NodeMethod<Q, A>(String name, Codec<Q> request, Codec<A> answer) {
   /// Serves a well-formed request.
   public interface Handler<Q, A> {
+    /// Handles one decoded request of another node.
+    ///
     /// @param reply fails the call, and reports whether it is cancelled
     /// @param then takes the answer
     void handle(Q request, Rpc.Reply reply, Consumer<A> then);
@@ -39,7 +41,8 @@ public record NodeMethod<Q, A>(String name, Codec<Q> request, Codec<A> answer) {
             });
   }
 
-  /// Calls a node that has the replica of a group. An unreadable answer counts as none.
+  /// Calls this method on a node that has the replica of a group. An unreadable answer is treated
+  /// like a missing answer.
   public void call(
       Forwarder forwarder, int group, Q sent, Consumer<RpcError> failed, Consumer<A> then) {
     Consumer<Bytes> answered =

@@ -8,7 +8,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
 
-/// Encodes the outcome of a step for the node that has sent it.
+/// Encodes the outcome of a transaction's [Step] for the node that has sent the step.
 public final class OutcomeCodec {
   static final Codec<Outcome> CODEC = Codec.of(OutcomeCodec::write, OutcomeCodec::read);
 

@@ -11,8 +11,8 @@ import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
 import java.util.List;
 
-/// What a transaction does in one group. A node with a replica takes it. Each step may be taken any
-/// number of times.
+/// One step of a transaction across groups, in one group. A node with a replica of that group
+/// executes the step. Each step may be executed any number of times.
 public sealed interface Step {
   /// Proposes an encoded command.
   record Propose(Bytes command) implements Step {}
@@ -24,7 +24,7 @@ public sealed interface Step {
   /// reservation.
   record ProposeReserved(TransactionId id, Bytes command) implements Step {}
 
-  /// Waits for the present claims on some keys.
+  /// Waits until the claims that other requests now have on the given keys have ended.
   record AwaitClaims(Footprint keys) implements Step {}
 
   /// Confirms after a barrier that no read key has changed or is locked.
@@ -34,11 +34,12 @@ public sealed interface Step {
   /// the prepare that a participant has to commit; 0 for none.
   record Settle(TransactionId id, long acknowledged, int participant) implements Step {}
 
-  /// Looks for prepares after a barrier. The answer has a byte for each: 1 if it is still held.
+  /// Asks a participant, after a read barrier, which of the given prepares it still holds. The
+  /// answer has one byte for each prepare: 1 if it is still held.
   record FindHeld(List<Decided> prepares) implements Step {}
 
-  /// Asks one replica of a coordinator for a decision, without a quorum. It answers like [Settle],
-  /// but 0 only means that this replica knows none.
+  /// Asks one replica of a coordinator for a decision, without a quorum. The answer is like that to
+  /// [Settle], but 0 only means that this replica knows no decision.
   record Recall(TransactionId id, int participant) implements Step {}
 
   /// Asks for the open transactions of a group, after a barrier if the group has a leader.
@@ -55,7 +56,7 @@ public sealed interface Step {
     /// The transaction holds nothing, and other requests have claimed some of its keys.
     NOTHING_BESIDE_CLAIMS,
     SOME_LOCKS,
-    /// A reservation of all keys of its part.
+    /// The transaction holds a reservation of all keys of its part in the group.
     RESERVATION;
 
     public boolean hasLocks() {

@@ -8,12 +8,13 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/// Asks one kind of question of this node and of all nodes that it reaches. This wakes no group. An
-/// open link does not prove that a node is up, but an answer does.
+/// Asks this node, and all nodes that it reaches, one kind of question and collects the answers. A
+/// survey wakes no group. An open link does not prove that a node is up, but an answer does.
 ///
 /// @param <A> the answer of a node
 public final class Survey<A> {
-  /// A lost question is repeated this often within a round.
+  /// The number of attempts within one survey to get a question answered, because a question may be
+  /// lost.
   private static final int ATTEMPTS = 5;
 
   private final Node<?> node;
@@ -21,24 +22,26 @@ public final class Survey<A> {
   private final long timeoutNanos;
   private final List<Consumer<SortedMap<Long, A>>> sharing = new ArrayList<>();
 
+  /// Creates a survey for one kind of question.
+  ///
   /// @param questions the questions of the group `default`
-  /// @param timeoutNanos the longest time of a round
+  /// @param timeoutNanos how long one survey waits for answers at most
   public Survey(Node<?> node, Questions<A> questions, long timeoutNanos) {
     this.node = node;
     this.questions = questions;
     this.timeoutNanos = timeoutNanos;
   }
 
-  /// Begins a round, so that all answers are newer than this call.
+  /// Begins a new survey, so that all answers are newer than this call.
   ///
-  /// @param isAsked chooses among the other nodes
+  /// @param isAsked selects which of the other nodes are asked
   /// @param then takes the answers by node
   public void ask(LongPredicate isAsked, Consumer<SortedMap<Long, A>> then) {
     ask(isAsked, ATTEMPTS, then);
   }
 
-  /// Joins the round that is under way, or begins one. Such a round does not repeat lost questions,
-  /// so that many clients who watch the cluster cause little traffic.
+  /// Joins the shared survey that is under way, or begins one. A shared survey does not repeat lost
+  /// questions, so that many clients who watch the cluster cause little traffic.
   public void share(Consumer<SortedMap<Long, A>> then) {
     sharing.add(then);
     if (sharing.size() == 1) {

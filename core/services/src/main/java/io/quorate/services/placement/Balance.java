@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The loads and disks must not count the group in question.
 record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
-  /// The difference of two shares at which a move begins.
+  /// The difference between the disk shares of two nodes (see [Disks]) at which a replica begins to
+  /// move.
   private static final double UNEVEN = 0.1;
 
   record Swap(long from, long to) {}
@@ -70,8 +71,9 @@ record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
     };
   }
 
-  /// Why a move that has begun is still worth its copy; null if it is not. The conditions are
-  /// weaker than at its start, because the figures change meanwhile.
+  /// Returns the reason why a move that has begun is still worth the cost of copying the replica;
+  /// null if it is not. The conditions are weaker than those for starting a move, because the
+  /// figures change meanwhile.
   @Nullable Reason reasonToGoOn(int group, Set<Long> voters, long from, long to) {
     int fitGain = fitGain(group, without(voters, from), from, to);
     if (fitGain != 0) {
@@ -107,7 +109,8 @@ record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
     return group != ClusterPlan.DEFAULT_GROUP && loads.of(from) > loads.of(to);
   }
 
-  /// Whether the shares differ by a margin, and the move clearly lowers the sum of their squares.
+  /// Whether the disk share of the source exceeds that of the target by a margin, and moving the
+  /// group would clearly lower the sum of the squares of the shares.
   private boolean isFuller(int group, long from, long to, double margin) {
     long size = disks.sizeOf(group);
     return group != ClusterPlan.DEFAULT_GROUP
@@ -117,8 +120,8 @@ record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
         && gainOf(group, from, to) > margin / 4;
   }
 
-  /// Positive if the move lowers the sum of the squares of the shares, weighted by the disks'
-  /// sizes.
+  /// Returns how much a move evens out two disks. The result is positive if the move lowers the sum
+  /// of the squares of the disk shares, weighted by the disks' sizes.
   private double gainOf(int group, long from, long to) {
     double half = disks.sizeOf(group) / 2.0;
     return disks.shareOf(from, half) - disks.shareOf(to, half);

@@ -24,6 +24,8 @@ final class Disks {
   /// The size of the replicas that each node has yet to get.
   private final Map<Long, Long> coming = new TreeMap<>();
 
+  /// Computes the sizes of the groups and the planned use of each disk.
+  ///
   /// @param reports the reports of the nodes that are up
   Disks(ClusterPlan plan, Map<Long, NodeReport> reports) {
     this.plan = plan;
@@ -53,7 +55,9 @@ final class Disks {
     return sizes.getOrDefault(group, 0L);
   }
 
-  /// @param sign 1 to add these voters to the planned sizes, and -1 to remove them
+  /// Adds the size of a group to the planned sizes of its voters' nodes, or subtracts it.
+  ///
+  /// @param sign 1 to add, and -1 to subtract
   void count(int group, Collection<Long> voters, int sign) {
     var confirmed = plan.of(group).confirmed();
     for (long node : voters) {
@@ -88,7 +92,8 @@ final class Disks {
     return spaces.containsKey(node);
   }
 
-  /// The share of a node if it had this many further bytes.
+  /// Returns the share of its disk space that a node's planned replicas would take if they had
+  /// `moreBytes` further bytes.
   double shareOf(long node, double moreBytes) {
     var space = spaces.get(node);
     if (space == null) {

@@ -21,6 +21,8 @@ public final class NodeLoads {
   /// The nodes that may get a replica.
   private final NavigableSet<Long> eligible;
 
+  /// Counts the planned voters on each node.
+  ///
   /// @param isUp whether a node answers
   public NodeLoads(ClusterPlan plan, LongPredicate isUp) {
     this.plan = plan;
@@ -31,7 +33,8 @@ public final class NodeLoads {
     }
   }
 
-  /// The voters of a new group. They are fewer if its zones have too few eligible nodes.
+  /// Chooses the voters of a new group. Returns fewer than `replicas` if the group's zones have too
+  /// few eligible nodes.
   public NavigableSet<Long> choose(int replicas, Zoning zoning) {
     var voters = new TreeSet<Long>();
     Predicate<Long> mayJoin =
@@ -58,7 +61,7 @@ public final class NodeLoads {
     return eligible.contains(node);
   }
 
-  /// How many of these nodes share the zone of a node.
+  /// Returns how many of the given nodes are in the same zone as `node`.
   long inZoneOf(long node, Collection<Long> nodes) {
     var zone = plan.topology().zoneOf(node);
     return nodes.stream().filter(each -> plan.topology().zoneOf(each).equals(zone)).count();

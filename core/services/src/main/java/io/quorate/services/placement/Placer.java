@@ -38,7 +38,7 @@ public final class Placer {
   /// While this many groups have not reached their plan, only repairs may begin.
   static final int MAX_UNDER_WAY = 4;
 
-  /// What the placer knows.
+  /// The input of the placer: the plan, the groups, and the state of the nodes.
   ///
   /// @param down the nodes that do not answer
   /// @param dead those among them that have been down for so long that they should be replaced
@@ -54,8 +54,10 @@ public final class Placer {
       Set<Integer> takenBack,
       Map<Long, NodeReport> reports) {}
 
-  /// @param moves at most one for each group
-  /// @param reasons by group, for these moves, the moves under way, and the groups that wait
+  /// The output of the placer: the moves to plan, and their reasons.
+  ///
+  /// @param moves the new moves, at most one for each group
+  /// @param reasons the reason of each group that has a new move, has a move under way, or waits
   /// @param isUneven whether the disks differ so much that a move is due if the difference lasts
   public record Decision(
       List<PlanChange.Move> moves, SortedMap<Integer, Reason> reasons, boolean isUneven) {}
@@ -85,7 +87,9 @@ public final class Placer {
     plan.topology().voters().keySet().forEach(this::repair);
   }
 
-  /// @param balancesSpace whether the disks have been uneven for long enough
+  /// Decides which replicas should move, first for repairs and then for a better balance.
+  ///
+  /// @param balancesSpace whether the disks have been uneven for long enough to justify moves
   public static Decision decide(View view, boolean balancesSpace) {
     var placer = new Placer(view);
     placer.improve(balancesSpace);
@@ -102,7 +106,7 @@ public final class Placer {
     return plan.placement(group).voters();
   }
 
-  // Repairs
+  // The methods below repair groups that have missing, surplus or unusable voters.
 
   private void repair(int group) {
     var planned = plannedOf(group);
@@ -115,6 +119,8 @@ public final class Placer {
     }
   }
 
+  /// Chooses the nodes that should vote in a group, and records the reason for a move or a wait.
+  ///
   /// @param present the voters of the confirmed era
   private NavigableSet<Long> choose(
       int group, NavigableSet<Long> present, NavigableSet<Long> planned) {
@@ -154,8 +160,8 @@ public final class Placer {
     return present;
   }
 
-  /// The voters of a group that needs no repair. A move that improves the group continues as long
-  /// as it is still an improvement.
+  /// Chooses the voters of a group that needs no repair. A move that improves the group continues
+  /// as long as it is still an improvement.
   private NavigableSet<Long> withoutRepair(
       int group, NavigableSet<Long> present, NavigableSet<Long> planned) {
     if (planned.equals(present)) {
@@ -217,7 +223,9 @@ public final class Placer {
         .suffices(voter -> !missing.contains(voter.node()));
   }
 
-  /// @param staying the present voters that need not go
+  /// Returns the number of voters that a group should have.
+  ///
+  /// @param staying the number of present voters that need not be moved away
   private int wantedVoters(int group, int staying) {
     int own = view.directory.replicasOf(group);
     if (group != ClusterPlan.DEFAULT_GROUP) {
@@ -257,8 +265,9 @@ public final class Placer {
     return best.isPresent();
   }
 
-  /// Whether a node may continue to get a replica. Its disk figures already include a part of the
-  /// copy, so only the node itself knows whether the rest fits.
+  /// Whether a node that is being given a replica of a group should still get it. The node's disk
+  /// figures already include a part of the copy, so only the node itself knows whether the rest
+  /// fits.
   private boolean mayContinue(int group, long node) {
     return plan.undrainedVoters().contains(node)
         && admits(group, node)
@@ -296,7 +305,7 @@ public final class Placer {
     return isComplete ? null : Reason.of(Kind.NO_NODE);
   }
 
-  // Improvements
+  // The methods below improve the balance of groups that need no repair.
 
   private void improve(boolean balancesSpace) {
     var resting = new TreeSet<Integer>();
@@ -323,6 +332,8 @@ public final class Placer {
     }
   }
 
+  /// Plans a move of the given kind for one replica of a group, if [Balance] finds one.
+  ///
   /// @return whether a replica moves
   private boolean improve(int group, Kind kind) {
     var voters = plannedOf(group);
@@ -340,7 +351,10 @@ public final class Placer {
     return swap.isPresent();
   }
 
-  /// @param sign 1 to add these voters to the planned loads, and -1 to remove them
+  /// Adds the voters of a group to the planned loads and disk sizes of their nodes, or removes
+  /// them.
+  ///
+  /// @param sign 1 to add, and -1 to remove
   private void count(int group, Set<Long> voters, int sign) {
     disks.count(group, voters, sign);
     if (group != ClusterPlan.DEFAULT_GROUP) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlacerTask {
   /// The settings of a node for placement.
   ///
-  /// @param zone empty for none
+  /// @param zone the node's zone; empty for none
   /// @param deadAfterNanos the replicas of a node are replaced when it has been down for this time
   /// @param servesWithoutDefault whether the node serves placed groups right after its start, even
   ///   if it has not reached the quorum of `default`
@@ -43,8 +43,10 @@ public final class PlacerTask {
   private record Situation(
       ClusterPlan plan, GroupDirectory groups, Set<Long> down, Set<Long> dead, Set<Long> full) {}
 
-  /// Asks all nodes how they are.
+  /// Collects reports of their state from all nodes.
   public interface NodeReports {
+    /// Asks all nodes for their reports.
+    ///
     /// @param then takes the reports of the nodes that are up
     void collect(Consumer<SortedMap<Long, NodeReport>> then);
   }
@@ -56,7 +58,8 @@ public final class PlacerTask {
   /// election timeouts.
   private static final int SURVEY_TIMEOUTS = 5;
 
-  /// The delay after a change of the plan, so that a burst of changes causes only one run.
+  /// The delay after a change of the plan, so that a burst of changes causes only one run of the
+  /// placer.
   private static final long SOON_NANOS = 50_000_000;
 
   /// For how many election timeouts a new node may take to write its zone into the plan.
@@ -72,7 +75,8 @@ public final class PlacerTask {
   private final Map<Reason.Kind, Long> begunMoves = new EnumMap<>(Reason.Kind.class);
   private final MoveHistory history = new MoveHistory();
 
-  /// The reasons of the last decision; empty unless this node leads.
+  /// The reasons for moves and waits in the placer's last decision, by group; empty unless this
+  /// node leads `default`.
   private SortedMap<Integer, Reason> reasons = new TreeMap<>();
 
   /// The groups whose last move, among those that this node has planned, reverted an earlier one.
@@ -87,12 +91,15 @@ public final class PlacerTask {
   /// Since when this leader has seen each member without a zone.
   private final Map<Long, Long> zonelessSince = new TreeMap<>();
 
-  /// What the placer saw when it last found no move.
+  /// The plan, the groups and the state of the nodes that the placer saw when it last found no
+  /// move.
   private @Nullable Situation atRest;
 
   /// Whether a survey or a proposal is under way.
   private boolean isBusy;
 
+  /// Creates the task that runs the placer on this node.
+  ///
   /// @param info takes a log line for each move
   public PlacerTask(
       ServedGroup ofDefault, Settings settings, NodeReports survey, Consumer<String> info) {
@@ -113,7 +120,7 @@ public final class PlacerTask {
         });
   }
 
-  /// The plan or the directory of groups has changed.
+  /// Schedules a run of the placer soon, because the plan or the directory of groups has changed.
   public void onChange() {
     planIn(SOON_NANOS);
   }
@@ -205,18 +212,19 @@ public final class PlacerTask {
     return history;
   }
 
-  /// How many moves this node has planned for a reason.
+  /// Returns how many moves this node has planned for the given kind of reason.
   public long moves(Reason.Kind kind) {
     return begunMoves.getOrDefault(kind, 0L);
   }
 
-  /// How many groups wait for a reason; 0 unless this node leads `default`.
+  /// Returns how many groups wait for the given kind of reason; 0 unless this node leads `default`.
   public long waiting(Reason.Kind kind) {
     return reasons.values().stream().filter(reason -> reason.kind() == kind).count();
   }
 
-  /// The nodes that may still report a zone. Until then each would pass for a zone of its own, and
-  /// could get a replica of a group that already has one in the node's real zone.
+  /// Returns the members that have no zone yet, but may still report one. Until it does, each such
+  /// node would pass for a zone of its own, and could get a replica of a group that already has one
+  /// in the node's real zone.
   private Set<Long> awaitingZone(long now) {
     var plan = store.plan();
     var zones = plan.topology().zones();

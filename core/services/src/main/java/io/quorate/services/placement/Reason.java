@@ -38,12 +38,12 @@ public record Reason(Kind kind, long node) {
       this.text = text;
     }
 
-    /// Whether it is the reason for a move, and not for a wait.
+    /// Whether this kind of reason explains a move, and not a wait.
     public boolean moves() {
       return moves;
     }
 
-    /// Its name in metrics and in the API.
+    /// The name of this kind of reason in metrics and in the API.
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }

@@ -1,6 +1,6 @@
-/// Chooses the nodes of the groups that have a number of replicas. It only writes the plan, and
-/// `services.members` makes each move. So a wrong choice loses no data. The rules are in
-/// `docs/decisions/0013-placement-only-writes-the-plan.md`.
+/// Chooses the nodes of the groups that have a configured number of replicas. This package only
+/// writes the plan, and `services.members` makes each move. So a wrong choice loses no data. The
+/// rules are in `docs/decisions/0013-placement-only-writes-the-plan.md`.
 ///
 /// | class | task |
 /// | --- | --- |

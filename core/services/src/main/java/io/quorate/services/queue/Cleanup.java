@@ -27,18 +27,24 @@ final class Cleanup {
     this.others = others;
   }
 
-  /// Whether only the replicas of other nodes can still take the writes.
+  /// Whether this node's replica can no longer take the writes of a cleanup, so that they must go
+  /// to the replicas of other nodes.
   boolean needsOthers() {
     return served.group().isStopped()
         || served.group().fitness() != Fitness.FIT
         || served.node().outOfService() != null;
   }
 
+  /// Revokes the lease of a failed call, and retries until the outcome is certain.
+  ///
   /// @param tried runs after each attempt
   void revoke(LeaseRevokeRequest request, Runnable tried) {
     write(Command.of(LeaseCommands.REVOKE, Bytes.of(request.toByteArray())), tried);
   }
 
+  /// Runs the transaction that deletes the key of a failed call, and retries until the outcome is
+  /// certain.
+  ///
   /// @param tried runs after each attempt
   void txn(TxnRequest request, Runnable tried) {
     write(Command.of(KeyCommands.TXN, Bytes.of(request.toByteArray())), tried);

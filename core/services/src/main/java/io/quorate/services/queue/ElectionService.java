@@ -121,7 +121,9 @@ final class ElectionService {
             .setKey(leader.getKey())
             .setValue(proclaim.getValue())
             .setLease(leader.getLease())
-            .setIgnoreLease(leader.getLease() == 0); // otherwise the key would outlive its leader
+            // Without a lease in the request, the key keeps its lease, or else it would outlive its
+            // leader.
+            .setIgnoreLease(leader.getLease() == 0);
     ifLeader(
         metadata,
         leader,
@@ -152,7 +154,7 @@ final class ElectionService {
         });
   }
 
-  /// Changes the key of a leadership unless it has ended.
+  /// Applies a change to the key of an election's leader, unless that leadership has ended.
   private void ifLeader(
       Rpc.Metadata metadata,
       LeaderKey leader,

@@ -19,8 +19,8 @@ import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One client's view of an election: the current leader, each new value of it, and then the next
-/// leader (etcd-L8).
+/// One client's view of an election: the current leader, each new value that it proclaims, and then
+/// the next leader (etcd-L8).
 final class LeaderStream implements StreamRpc.Requests, EventSink {
   private final ServedGroup served;
   private final LocalCalls calls;
@@ -107,7 +107,7 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
     }
   }
 
-  // Events
+  // The methods below handle the watch events for the keys of the election.
 
   @Override
   public boolean isReady() {
@@ -134,8 +134,9 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
     findNext();
   }
 
-  /// Reads the next leader from the state of this node, which includes the event. The read waits
-  /// for the next turn, because the hub may send events while a command is applied.
+  /// Reads the next leader of the election from this node's state, which already includes the event
+  /// that triggered the read. The read waits for the next turn of the node loop, because the hub
+  /// may send events while a command is applied.
   private void findNext() {
     stopWatching();
     served
@@ -156,9 +157,10 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
     }
   }
 
-  // The end
+  // The methods below end the stream.
 
-  /// Does nothing, because the client ends its side of the stream after its only request.
+  /// Does nothing when the client ends its side of the stream, because the client does so after its
+  /// only request.
   @Override
   public void onEnd() {}
 

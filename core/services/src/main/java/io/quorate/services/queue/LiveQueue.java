@@ -21,17 +21,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of a queue by their age, kept up to date by a watch. All calls that wait in the queue
-/// at this node share them, so a deletion makes no call read the queue again.
+/// at this node share this copy, so a deletion makes no call read the queue again.
 final class LiveQueue implements EventSink {
-  /// A queue with more keys is not followed, because it would need too much memory.
+  /// The maximum number of keys of a queue that is kept in memory. A queue with more keys is not
+  /// followed, because it would need too much memory.
   private static final int MAX_KEYS = 10_000;
 
   /// A call that waits until its key has a certain place.
   interface Waiter {
-    /// The place of the key may have changed.
+    /// Called when the place of the waiter's key in the queue may have changed.
     void onChange();
 
-    /// The queue is no longer followed.
+    /// Called when this node stops keeping the queue up to date.
     void onEnd();
   }
 
@@ -40,7 +41,7 @@ final class LiveQueue implements EventSink {
     UNKNOWN,
     MISSING,
     WAITING,
-    /// The queue has no older key.
+    /// The key is the first in the queue: the queue has no older key.
     FIRST
   }
 
@@ -70,6 +71,8 @@ final class LiveQueue implements EventSink {
   private boolean isOver;
   private boolean isUsed;
 
+  /// Creates an empty copy of the queue in a range, which [#begin] fills.
+  ///
   /// @param onEnd is called when the queue is no longer followed
   LiveQueue(KeyRange range, WatchHub hub, Runnable onEnd) {
     this.range = range;
@@ -77,7 +80,7 @@ final class LiveQueue implements EventSink {
     this.onEnd = onEnd;
   }
 
-  /// Reads the queue, and follows it from then on.
+  /// Reads the keys of the queue, and keeps them up to date with a watch from then on.
   void begin(LocalCalls calls) {
     var all =
         RangeRequest.newBuilder()
@@ -127,6 +130,8 @@ final class LiveQueue implements EventSink {
     return byAge.first().created < since ? Place.WAITING : Place.FIRST;
   }
 
+  /// Registers a call that waits in the queue.
+  ///
   /// @param since the create revision of the key for which the call waits
   void join(long since, Waiter waiter) {
     isUsed = true;
@@ -140,7 +145,8 @@ final class LiveQueue implements EventSink {
     }
   }
 
-  /// Ends this object unless it was used since the last call.
+  /// Stops following the queue, unless a call has waited in it since the previous call of this
+  /// method.
   void endIfUnused() {
     if (!isUsed && waiters.isEmpty()) {
       end();
@@ -165,7 +171,7 @@ final class LiveQueue implements EventSink {
     List.copyOf(waiters.values()).forEach(each -> List.copyOf(each).forEach(what));
   }
 
-  // Events
+  // The methods below apply watch events to the keys of the queue.
 
   @Override
   public boolean isReady() {

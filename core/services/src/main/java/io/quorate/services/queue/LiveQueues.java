@@ -25,7 +25,8 @@ final class LiveQueues {
     this.hub = hub;
   }
 
-  /// The queue of a range; null if this node cannot follow it.
+  /// Returns the [LiveQueue] of a range of keys, and creates it if needed; null if this node cannot
+  /// follow that queue.
   @Nullable LiveQueue of(KeyRange range) {
     if (!queues.containsKey(range) && queues.size() < MAX_QUEUES) {
       var queue = new LiveQueue(range, hub, () -> queues.remove(range));

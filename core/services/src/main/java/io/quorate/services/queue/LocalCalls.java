@@ -30,7 +30,7 @@ final class LocalCalls {
   private final Map<String, Rpc> rpcs;
   private final Caller caller;
 
-  /// The calls of the node itself.
+  /// Creates an instance that makes calls in the name of the node itself.
   ///
   /// @param rpcs the node's unary methods, by full name
   LocalCalls(Map<String, Rpc> rpcs) {
@@ -42,7 +42,7 @@ final class LocalCalls {
     this.caller = caller;
   }
 
-  /// The calls in the name of a client.
+  /// Returns an instance that makes calls in the name of the client of a call.
   LocalCalls of(Rpc.Metadata metadata) {
     return new LocalCalls(rpcs, metadata.caller());
   }

@@ -40,9 +40,9 @@ final class OwnerQueue {
   /// The TTL of the lease that a client without one gets (etcd-L2).
   private static final long TTL_SECONDS = 60;
 
-  /// A client's request for a name.
+  /// A client's request to own a name, that is, a lock or the leadership of an election.
   ///
-  /// @param lease 0: the node grants one
+  /// @param lease the client's lease; 0 to let the node grant one
   /// @param value the value of the key; null for an empty one, which does not replace another value
   /// @param whenLost the error if the key is deleted while the client waits
   record Request(ByteString name, long lease, @Nullable ByteString value, Failure whenLost) {}
@@ -61,7 +61,7 @@ final class OwnerQueue {
   private final LeaderlessStreams streams;
   private final Cleanup cleanup;
 
-  /// The calls that watch the key before their own.
+  /// The waiting calls, each of which watches the key before its own in the queue.
   private final Set<Place> waiting = new LinkedHashSet<>();
 
   OwnerQueue(
@@ -78,7 +78,8 @@ final class OwnerQueue {
     streams.whenAllEnd(this::failWaiting);
   }
 
-  /// Answers when the client owns the name. If it stops waiting, its key is deleted.
+  /// Puts a client into the queue of a name, and answers when the client owns the name. If the
+  /// client stops waiting, its key is deleted.
   void enter(
       Rpc.Metadata metadata,
       Request request,
@@ -105,14 +106,14 @@ final class OwnerQueue {
     }
   }
 
-  /// All keys of a name.
+  /// Returns a range request for all keys in the queue of a name.
   static RangeRequest.Builder keysOf(ByteString name) {
     return RangeRequest.newBuilder()
         .setKey(name.concat(ByteString.copyFromUtf8("/")))
-        .setRangeEnd(name.concat(ByteString.copyFromUtf8("0"))); // the byte after the slash
+        .setRangeEnd(name.concat(ByteString.copyFromUtf8("0"))); // "0" is the byte after the slash
   }
 
-  /// The same keys, for the check of rights.
+  /// Returns the range of all keys in the queue of a name, for the check of rights.
   static KeyRange rangeOf(ByteString name) {
     var keys = keysOf(name);
     return KeyUses.range(keys.getKey(), keys.getRangeEnd());
@@ -144,9 +145,9 @@ final class OwnerQueue {
 
   /// One call's place in a queue.
   ///
-  /// Several calls may share a key, for example because a client repeats a call at another node.
-  /// The last one that wrote the key deletes it if it is cancelled. So the end of an abandoned call
-  /// never takes a lock away from its successor.
+  /// Several calls may share a key, for example because a client repeats a call at another node. A
+  /// cancelled call deletes the key only if it was the last call to write the key. So the end of an
+  /// abandoned call never takes a lock away from its successor.
   private final class Place {
     private final LocalCalls ofClient;
     private final Request request;
@@ -227,7 +228,8 @@ final class OwnerQueue {
       } else {
         created = txn.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
       }
-      // This node has applied the transaction, so its own state is recent enough.
+      // The queue is read locally, because this node has applied the transaction that entered the
+      // key, so its own state is recent enough.
       unlessCancelled(() -> readQueue(true));
     }
 
@@ -268,8 +270,9 @@ final class OwnerQueue {
     /// Writes the key again if an earlier call has created it. That makes this call the key's last
     /// writer, so the key is not deleted when the earlier call ends.
     ///
-    /// @param isFirst whether the name is owned already. Then the key stays even if this call is
-    ///   cancelled, because the client may know that it owns the name
+    /// @param isFirst whether the key is the first in the queue, and so already owns the name. Then
+    ///   the key stays even if this call is cancelled, because the client may know that it owns the
+    ///   name
     private void takeOver(boolean isFirst) {
       var txn = TxnRequest.newBuilder().addCompare(isCreatedAt(key, created)).addSuccess(put(true));
       ofClient.txn(
@@ -296,7 +299,7 @@ final class OwnerQueue {
       reply.complete(Bytes.of(response.apply(owned).toByteArray()));
     }
 
-    // The end without success
+    // The methods below end a call that fails or is cancelled.
 
     private void unlessCancelled(Runnable next) {
       if (isCancelled) {
@@ -306,8 +309,8 @@ final class OwnerQueue {
       }
     }
 
-    /// Cancels the call. If a local call is in flight, this call ends only when that result
-    /// arrives.
+    /// Cancels the call. If a read or write that it has made through [LocalCalls] is in flight, the
+    /// call ends only when that result arrives.
     private void cancel() {
       isCancelled = true;
       if (reader.isWatching()) {
@@ -346,9 +349,10 @@ final class OwnerQueue {
       leaveAndFail(RpcError.of(Failure.STOPPED));
     }
 
-    /// Deletes what this call has created, and answers after the first attempt. So a client that
-    /// repeats the call does not meet its old key. If it is unknown whether the key was created, it
-    /// stays until the client repeats its call or its lease ends.
+    /// Deletes the key or lease that this call has created, and fails the call after the first
+    /// attempt to delete, so that a client that repeats the call does not meet its old key. If it
+    /// is unknown whether the key was created, the key stays until the client repeats its call or
+    /// its lease ends.
     private void leaveAndFail(RpcError why) {
       if (isLeaseOurs) {
         cleanup.revoke(LeaseRevokeRequest.newBuilder().setID(lease).build(), () -> answer(why));

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A key waits only for the newest of the older keys, so a deletion wakes one client. Older keys
 /// can only disappear, because a new key is always the last.
 final class QueueReader {
-  /// The place of a key.
+  /// The place of a key in its queue.
   ///
   /// @param exists whether the key exists with the given create revision
   /// @param before the nearest older key; null if the key is the first
@@ -39,9 +39,11 @@ final class QueueReader {
     this.hub = hub;
   }
 
+  /// Reads whether a key still exists, and which key comes right before it in its queue.
+  ///
   /// @param created the create revision of the key
   /// @param queue the range that the key waits for
-  /// @param isLocal whether the state of this node is enough
+  /// @param isLocal whether reading this node's own state is enough, without a read barrier
   void read(
       ByteString key,
       long created,
@@ -77,7 +79,7 @@ final class QueueReader {
         before.isEmpty() ? null : before.getFirst().getKey());
   }
 
-  /// Watches the deletion of a key after a revision, once.
+  /// Watches for the deletion of a key after the given revision, and calls `onDeleted` once.
   ///
   /// @param onDeleted takes false if the deletion may have been compacted
   void watch(ByteString key, long revision, Consumer<Boolean> onDeleted) {

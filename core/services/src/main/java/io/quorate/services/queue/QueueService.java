@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// Queues whose clients create and delete their own keys, and wait here instead of watching the
 /// store.
 ///
-/// Older keys can only disappear, so the state of any node that has the key shows whether it is the
-/// first. Usually the key belongs to the range for which it waits, and a [LiveQueue] knows its
-/// place. Otherwise the call reads the queue, and watches the newest of the older keys.
+/// The keys that are older than a client's key can only disappear, so the state of any node that
+/// has the client's key shows whether that key is the first. Usually the key belongs to the range
+/// for which it waits, and a [LiveQueue] knows its place. Otherwise the call reads the queue, and
+/// watches the newest of the older keys.
 final class QueueService {
   static final MethodTable<QueueService> METHODS =
       MethodTable.of(
@@ -113,7 +114,7 @@ final class QueueService {
     long wait = nanos(request.getWaitMillis());
     var place = new Place(request.getKey(), request.getCreated(), request.getRange(), wait, reply);
     if (wait == 0) {
-      place.read(true); // this node may not have the key yet
+      place.read(true); // read the queue directly, because this node may not have the key yet
     } else {
       place.follow();
     }
@@ -161,7 +162,7 @@ final class QueueService {
       }
     }
 
-    // With a live queue
+    // The methods below wait with the help of a `LiveQueue`.
 
     void follow() {
       var keys =
@@ -204,9 +205,12 @@ final class QueueService {
       }
     }
 
-    // By reading the queue
+    // The methods below wait without a `LiveQueue`, by reading the queue and watching the key
+    // before the call's own.
 
-    /// @param isLocal whether the state of this node is enough
+    /// Reads the key's place in the queue, and then answers the call or watches the key before it.
+    ///
+    /// @param isLocal whether reading this node's own state is enough, without a read barrier
     void read(boolean isLocal) {
       if (isAnswered) {
         return;
@@ -218,7 +222,7 @@ final class QueueService {
     private void onPlace(QueueReader.Place place, boolean isLocal) {
       var before = place.before();
       if (!place.exists() && isLocal) {
-        read(false); // this node may not have the key yet
+        read(false); // read again through the leader, because this node may not have the key yet
       } else if (!place.exists() || before == null || isLate) {
         answer(place.header(), place.exists() ? created : 0, place.exists() && before == null);
       } else if (!isAnswered) {
@@ -226,7 +230,7 @@ final class QueueService {
       }
     }
 
-    // The end
+    // The methods below answer or fail the call.
 
     private void answer(ResponseHeader header, long found, boolean isFirst) {
       if (!isAnswered) {

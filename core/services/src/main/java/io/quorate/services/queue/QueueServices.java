@@ -12,7 +12,8 @@ public final class QueueServices {
 
   private QueueServices() {}
 
-  /// Adds these services to the others of a group, on which they are built.
+  /// Adds the services for locks, elections and queues to a group. They are built on the group's
+  /// other services.
   ///
   /// @param hub sends the changes of the group's store to watchers
   public static void addTo(ServedGroup services, WatchHub hub, OtherReplicas others) {

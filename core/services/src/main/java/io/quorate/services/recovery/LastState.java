@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The newest state that the running replica of a group without a quorum can give.
+/// The newest state that can be obtained from the running replica of a group that has lost its
+/// quorum.
 ///
-/// Its log may end with acknowledged writes that it does not know to be decided, above all after a
-/// restart. These are applied to a temporary copy of its store, so the replica itself can still
-/// take part if the quorum returns.
+/// The replica's log may end with acknowledged writes that the replica does not know to be decided,
+/// above all after a restart. These writes are applied to a temporary copy of its store, so the
+/// replica itself can still take part if the quorum returns.
 final class LastState {
   private final ServedGroup survivor;
   private final List<Entry> tail = new ArrayList<>();
@@ -30,7 +31,9 @@ final class LastState {
     this.survivor = survivor;
   }
 
-  /// @param directory a name that no store of this group has had
+  /// Reads the unapplied end of the replica's log, and builds the newest state from it.
+  ///
+  /// @param directory the directory for the copy, with a name that no store of this group has had
   /// @param gone runs if the group has stopped on this node
   /// @param then takes the state, which lasts until [#close]. It is not called once that method has
   ///   been called
@@ -94,11 +97,12 @@ final class LastState {
       return command.type() == TransactionCommands.DECIDE
           && !Decide.CODEC.decode(command.request()).participants().isEmpty();
     } catch (MalformedException e) {
-      return false; // such a command has no effect
+      return false; // a malformed command has no effect
     }
   }
 
-  /// Deletes the copy. After a crash, the next start of the replica does that.
+  /// Deletes the temporary copy of the store. After a crash, the next start of the replica deletes
+  /// the copy.
   void close() {
     isClosed = true;
     if (copy != null) {

@@ -1,6 +1,7 @@
 package io.quorate.services.recovery;
 
-/// The node has no data of a group, so it cannot recover the cluster.
+/// Thrown if a node has no data of one of the groups, so that the cluster cannot be recovered from
+/// that node.
 public final class MissingReplicaException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -35,8 +35,8 @@ final class OtherNodes {
     return forwarder.only(other);
   }
 
-  /// Finds out which nodes are up. It also asks the others which nodes they reach, because this
-  /// node may be cut off from a working group.
+  /// Finds out which nodes are up. The other nodes are also asked which nodes they reach, because
+  /// this node may be cut off from a working group.
   void count(Consumer<Census> then) {
     positions.ask(
         _ -> true,
@@ -63,7 +63,7 @@ final class OtherNodes {
         });
   }
 
-  /// Adds the method for other nodes.
+  /// Registers the method with which other nodes ask this node which nodes it reaches.
   void addTo(RpcMethods forNodes) {
     NodeApi.WHO_IS_UP.offer(
         forNodes,

@@ -40,6 +40,8 @@ final class Recovery {
           "quorate: the chosen replica has left its group, or the group was deleted: see quorate"
               + " status");
 
+  /// The services of the node that a recovery uses.
+  ///
   /// @param served the group `default`
   /// @param clientApi gives the methods as clients call them
   record Ports(
@@ -57,10 +59,11 @@ final class Recovery {
   private final RestoreCalls restore;
   private final RecoverGroupResponse.Builder response = RecoverGroupResponse.newBuilder();
 
-  /// The transactions and the snapshot must both come from this index.
+  /// The applied index of the surviving replica. The transactions that are ended and the snapshot
+  /// must both come from this index.
   private final long applied;
 
-  /// The parts that wait to be sent.
+  /// The parts of the restored data that wait to be sent to the new group.
   private final Queue<Bytes> unsent = new ArrayDeque<>();
 
   private @Nullable StoreSnapshot snapshot;
@@ -89,6 +92,8 @@ final class Recovery {
             .formatted(name, name));
   }
 
+  /// Begins the recovery, or only reports what it would keep if the request is a dry run.
+  ///
   /// @param attempt counts the recoveries since the start of this node
   void begin(Census census, long attempt) {
     if (!mayContinue(census)) {

@@ -29,8 +29,8 @@ public final class RecoveryService {
               .auditGroups((request, _) -> List.of(request.getName()))
               .unary(RecoveryService::recover));
 
-  /// The largest allowed bump of the revision. A few bumps of this size cannot take a store to
-  /// [LoadPart#MAX_REVISION].
+  /// The largest amount by which a recovery may be asked to raise (bump) the revision. A few bumps
+  /// of this size cannot take a store to [LoadPart#MAX_REVISION].
   public static final long MAX_BUMP = 1_000_000_000_000_000L;
 
   private final ServedGroup served;
@@ -39,6 +39,8 @@ public final class RecoveryService {
   private final Recovery.Ports ports;
   private long attempts;
 
+  /// Creates the service that recovers groups.
+  ///
   /// @param served the group `default`
   /// @param clientApi gives the methods as clients call them
   public RecoveryService(
@@ -53,7 +55,7 @@ public final class RecoveryService {
     this.ports = new Recovery.Ports(served, groups, participants, others, clientApi);
   }
 
-  /// Adds the methods for other nodes.
+  /// Registers the methods that other nodes call on this node during a recovery.
   public void addTo(RpcMethods forNodes) {
     others.addTo(forNodes);
   }
@@ -108,6 +110,8 @@ public final class RecoveryService {
     }
   }
 
+  /// Whether a node is the member that the operator has named.
+  ///
   /// @param member a name or a hexadecimal ID; empty for any node
   private boolean isMeant(long node, String member) {
     return member.isEmpty()

@@ -37,6 +37,8 @@ final class RestoreCalls {
 
   private boolean isCancelled;
 
+  /// Prepares the calls of one restore, with the given credentials.
+  ///
   /// @param failed takes the error of any call
   RestoreCalls(
       Scheduler node, RpcMethods clientApi, Credentials credentials, Consumer<RpcError> failed) {

@@ -39,13 +39,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The last state of all groups that one node knows.
+/// The last state of all groups that one stopped node knows, from which a new cluster is built. The
+/// state is found by replaying the node's journal.
 ///
-/// The replay changes the stores, so they must be copies. It adds no item to the journal.
+/// The replay changes the stores, so they must be copies. The replay adds no item to the journal.
 public final class Survivor {
   private static final int PIECE_BYTES = 1 << 20;
 
-  /// A listener that does nothing. No group runs, so nothing waits for the journal.
+  /// A journal listener that does nothing. No group runs, so nothing waits for the journal.
   private static final Journal.Listener NO_OWNER =
       new Journal.Listener() {
         @Override
@@ -55,6 +56,8 @@ public final class Survivor {
         public void onDurable() {}
       };
 
+  /// A group after its log has been replayed.
+  ///
   /// @param era the last era that is known to be decided
   private record Replayed(Era era, KvStore store, LogReplay replay) {}
 
@@ -101,8 +104,9 @@ public final class Survivor {
     finishTransactions();
   }
 
-  /// Begins the group `default` in the empty journal of a node that is its only member. So the
-  /// node's flags cannot choose another protocol, or make it join a cluster.
+  /// Begins the group `default` in the empty journal of a node that is its only member. With the
+  /// group already begun, the node's flags cannot choose another protocol, or make the node join a
+  /// cluster.
   ///
   /// @throws DamageException if the journal is damaged
   public static void found(Disk disk, Identity identity, Journal.Options options, Era first)
@@ -124,7 +128,8 @@ public final class Survivor {
     return histories.computeIfAbsent(group, _ -> new JournalHistory(Protocols::named));
   }
 
-  /// See [LogReplay.Ports#keptBy]. Only records of Raft and Zab appear here, because Paxos never
+  /// Returns the last log index that a journal record leaves in place; see
+  /// [LogReplay.Ports#keptBy]. Only records of Raft and Zab are handled, because Paxos never
   /// truncates its log.
   private static long keptBy(JournalRecord record) {
     return switch (record) {
@@ -135,6 +140,8 @@ public final class Survivor {
     };
   }
 
+  /// Opens the store of one group, and applies the group's log to it.
+  ///
   /// @param confirmed the group's era in the directory; null for `default`
   private void replay(LogReplay.Ports ports, int number, String name, @Nullable Era confirmed)
       throws DamageException, MissingReplicaException {
@@ -209,7 +216,8 @@ public final class Survivor {
         .toList();
   }
 
-  /// The other groups, each with its last era in place of its first one.
+  /// Returns the directory of the groups other than `default`, in which each group has its last era
+  /// in place of its first one.
   public GroupDirectory others() {
     var known = group(Node.DEFAULT_GROUP).store.groups();
     var entries = new ArrayList<GroupEntry>();
@@ -219,12 +227,14 @@ public final class Survivor {
     return known.withEntries(entries);
   }
 
-  /// How many prepares a surviving decision has committed.
+  /// The number of prepares of transactions across groups that were committed, because a surviving
+  /// decision names them.
   public int committedPrepares() {
     return committed;
   }
 
-  /// How many prepares no surviving decision names.
+  /// The number of prepares of transactions across groups that were dropped, because no surviving
+  /// decision names them.
   public int droppedPrepares() {
     return dropped;
   }

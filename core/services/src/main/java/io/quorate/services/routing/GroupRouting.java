@@ -31,7 +31,7 @@ public final class GroupRouting {
     this.groups = groups;
   }
 
-  /// The methods of all groups.
+  /// Returns methods that pass each call on to the services of the group that the call names.
   ///
   /// @param ofDefault the methods of the group `default`
   public static RpcMethods of(

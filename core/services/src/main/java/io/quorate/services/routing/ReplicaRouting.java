@@ -16,7 +16,8 @@ import java.util.function.IntConsumer;
 /// Chooses the node that serves a call: this one, unless it lacks a fit replica that the call
 /// needs.
 public final class ReplicaRouting {
-  /// Stands for a name that this node does not know. No group has this number.
+  /// The group number that stands for a name that this node does not know. No real group has this
+  /// number.
   private static final int UNKNOWN = Integer.MAX_VALUE;
 
   private final Node<?> node;
@@ -29,6 +30,9 @@ public final class ReplicaRouting {
     this.forwarder = forwarder;
   }
 
+  /// Returns methods that serve each call on this node, or forward it to a node with the needed
+  /// replica.
+  ///
   /// @param own the methods as this node serves them itself
   public static RpcMethods of(
       Node<?> node,
@@ -78,7 +82,8 @@ public final class ReplicaRouting {
     return !groups.mayLackSome() || !method.mayBeForwarded(metadata) || node.outOfService() != null;
   }
 
-  /// The group whose replica a call needs; `default`, which each node has, if it needs none.
+  /// Returns the number of the group whose replica a call needs. If the call needs none, returns
+  /// `default`, which each node has.
   private int neededGroup(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
     return method
         .neededGroup(

@@ -17,13 +17,17 @@ import io.quorate.store.cluster.directory.NodeEntry;
 import java.util.List;
 import java.util.function.Function;
 
-/// Gives a client at the URL of a group the other URLs of that group, in each list of members. With
-/// the ordinary URLs, a client that updates its endpoints from the list would move to `default`.
+/// Rewrites each list of members for a client that has connected at the URL of a group, so that the
+/// list shows the nodes' URLs for that group. With the ordinary URLs, a client that updates its
+/// endpoints from the list would move to `default`.
 public final class UrlGroups {
   private static final String MEMBERS = "members";
 
   private UrlGroups() {}
 
+  /// Wraps the methods that return lists of members, so that they rewrite the client URLs in those
+  /// lists.
+  ///
   /// @param directory the store of `default`
   public static RpcMethods of(
       RpcMethods all, ClusterView directory, Function<String, ApiMethod<?>> declared) {

@@ -13,9 +13,9 @@ import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.InterceptedReply;
 import io.quorate.services.rpc.Rpc;
 
-/// Removes the term from an answer of `default` to an owner, or to a client at the URL of a group.
-/// Such a client knows one cluster id, and with it the terms of its own group. Patroni refuses an
-/// answer with a lower term, but accepts one without a term.
+/// Removes the term from an answer of `default` to the owner of a group, or to a client at the URL
+/// of a group. Such a client knows one cluster id, and with it the terms of its own group. Patroni
+/// refuses an answer with a lower term, but accepts one without a term.
 final class WithoutTerm {
   private static final int HEADER_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
@@ -36,8 +36,8 @@ final class WithoutTerm {
     return first != null && first.getName().equals("header");
   }
 
-  /// Rewrites the header. Appending a second header would suffice for protobuf, but in JSON it
-  /// would replace the first.
+  /// Rewrites the header of a response without its term. Appending a second header would suffice
+  /// for protobuf, but in JSON it would replace the first.
   private static Bytes rewrite(Bytes response) {
     var in = new WireReader(response);
     var head = new WireWriter(80);

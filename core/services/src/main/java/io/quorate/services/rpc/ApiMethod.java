@@ -48,6 +48,8 @@ public final class ApiMethod<Q> {
 
   /// Finds the group whose replica a request needs; empty if there is none, or if it is unknown.
   public interface Needs<Q> {
+    /// Returns the number of the group whose replica the request needs.
+    ///
     /// @param numberOf finds a group by the name that the caller has for it
     OptionalInt of(Q request, Function<String, OptionalInt> numberOf);
   }
@@ -80,7 +82,7 @@ public final class ApiMethod<Q> {
     this.isTimed = scope.isRouted() && descriptor.getType() == MethodDescriptor.MethodType.UNARY;
   }
 
-  /// A method whose requests are decoded by their generated class.
+  /// Begins to declare a method whose requests are decoded by their generated protobuf class.
   public static <Q extends MessageLite> ApiMethod<Q> of(
       MethodDescriptor<Q, ?> descriptor, Scope scope, Right<? super Q> right) {
     var type = (MethodDescriptor.PrototypeMarshaller<Q>) descriptor.getRequestMarshaller();
@@ -89,7 +91,8 @@ public final class ApiMethod<Q> {
     return of(descriptor, reader, scope, right);
   }
 
-  /// A method with a reader of its own, such as one that copies no keys and values.
+  /// Begins to declare a method that decodes its requests with a reader of its own, such as one
+  /// that copies no keys and values.
   public static <Q> ApiMethod<Q> of(
       MethodDescriptor<?, ?> descriptor, Reader<Q> reader, Scope scope, Right<? super Q> right) {
     return new ApiMethod<>(descriptor, reader, scope, right);
@@ -102,8 +105,8 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Lets calls reach the handler even if they require a leader and none is known. By default, they
-  /// fail.
+  /// Lets calls reach the handler even if they require a leader and none is known. By default, such
+  /// calls fail.
   public ApiMethod<Q> withoutLeader() {
     heedsLeader = false;
     return this;
@@ -116,7 +119,8 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// The method concerns the replica on the node that is asked, so its calls are never forwarded.
+  /// Declares that the method concerns the replica on the node that is asked, so its calls are
+  /// never forwarded.
   public ApiMethod<Q> aboutReplica() {
     isAboutReplica = _ -> true;
     return this;
@@ -137,7 +141,7 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// The requests of the stream keep leases alive, so they go first at the [Gate].
+  /// Declares that the requests of the stream keep leases alive, so they go first at the [Gate].
   public ApiMethod<Q> renewing() {
     isRenewal = true;
     return limitingItself();
@@ -157,13 +161,13 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// The method waits by design, so its calls never count as slow.
+  /// Declares that the method waits by design, so its calls never count as slow.
   public ApiMethod<Q> untimed() {
     isTimed = false;
     return this;
   }
 
-  /// Like [#untimed], for some requests.
+  /// Declares which requests wait by design. As with [#untimed], their calls never count as slow.
   public ApiMethod<Q> untimedIf(Predicate<Q> waitsByDesign) {
     waits = waitsByDesign;
     return this;
@@ -230,7 +234,7 @@ public final class ApiMethod<Q> {
     };
   }
 
-  /// Returns null if the request is malformed.
+  /// Decodes a request of this method. Returns null if the request is malformed.
   private @Nullable Q decoded(Bytes request) {
     try {
       return reader.read(request);
@@ -243,7 +247,7 @@ public final class ApiMethod<Q> {
     return descriptor;
   }
 
-  /// The full name, such as `etcdserverpb.KV/Put`.
+  /// The full name of the method, such as `etcdserverpb.KV/Put`.
   public String name() {
     return descriptor.getFullMethodName();
   }
@@ -252,12 +256,12 @@ public final class ApiMethod<Q> {
     return scope;
   }
 
-  /// See [#whileFollowing].
+  /// Whether the method answers while its group follows a running etcd. See [#whileFollowing].
   public boolean servesWhileFollowing() {
     return servesWhileFollowing;
   }
 
-  /// See [#at].
+  /// The JSON paths that etcd has for the method. See [#at].
   public List<String> paths() {
     return paths;
   }
@@ -267,7 +271,8 @@ public final class ApiMethod<Q> {
     return scope.isRouted() ? !isAboutReplica.test(metadata) : needs != null;
   }
 
-  /// See [Needs].
+  /// Returns the number of the group whose replica a call needs; empty if it needs none, or if the
+  /// group is unknown. See [Needs].
   public OptionalInt neededGroup(
       Rpc.Metadata metadata, Bytes bytes, Function<String, OptionalInt> numberOf) {
     if (scope.isRouted()) {
@@ -285,22 +290,23 @@ public final class ApiMethod<Q> {
     return isTimed;
   }
 
-  /// See [#renewing].
+  /// Whether the requests of the stream keep leases alive. See [#renewing].
   public boolean isRenewal() {
     return isRenewal;
   }
 
-  /// See [#limitingItself].
+  /// Whether the stream may continue while its caller's account has no memory left. See
+  /// [#limitingItself].
   public boolean limitsItself() {
     return limitsItself;
   }
 
-  /// See [#untimedIf].
+  /// Whether a request waits by design, so that its call does not count as slow. See [#untimedIf].
   public boolean waitsByDesign(Bytes bytes) {
     return matches(waits, bytes);
   }
 
-  /// See [#onlyReadsIf].
+  /// Whether a request changes nothing, so that it may run again. See [#onlyReadsIf].
   public boolean onlyReads(Bytes bytes) {
     return matches(onlyReads, bytes);
   }
@@ -313,7 +319,7 @@ public final class ApiMethod<Q> {
     return request != null && condition.test(request);
   }
 
-  /// Whether all requests need a user.
+  /// Whether all requests of this method need an authenticated user.
   public boolean needsUser() {
     return !right.equals(Right.OPEN);
   }

@@ -9,10 +9,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What the log says about a slow call. It has no value, password or token.
+/// What the log says about a slow call. A summary never contains a stored value, a password or a
+/// token.
 ///
 /// @param users the names of the caller; empty if none is known
-/// @param address empty if it is unknown
+/// @param address the caller's address; empty if it is unknown
 /// @param error null if the call has succeeded
 public record CallSummary(
     String method,
@@ -25,8 +26,8 @@ public record CallSummary(
     @Nullable RpcError error) {
   private static final int MAX_LISTED = 3;
 
-  /// One short line, whatever the client has sent. The text of an error is left out, because it may
-  /// quote the request.
+  /// Describes the call in one short line, whatever the client has sent. The text of an error is
+  /// left out, because it may quote the request.
   String describe() {
     var parts = new StringJoiner(", ");
     list(users, user -> "user " + quote(Bytes.utf8(user)), parts);

@@ -5,17 +5,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures where the time of a call goes. The call is in one phase at a time, so its phases add up
 /// to its duration. Used only on the node's loop.
-@SuppressWarnings("EnumOrdinal") // the indexes never leave this class
+@SuppressWarnings("EnumOrdinal") // the ordinals serve as array indexes that never leave this class
 public final class CallTimer {
-  /// For calls that are not timed. It never runs.
+  /// The timer for calls that are not timed. It never runs.
   public static final CallTimer NONE = new CallTimer(() -> 0, SlowCalls.Thresholds.NEVER);
 
-  /// A phase that ends early in a call is counted as [Phase#OTHER], so that a fast call needs no
-  /// array of phases. "Early" means within the lower threshold, divided by this number, from the
-  /// call's start.
+  /// The divisor that defines the start of a call in which phases are not recorded. A phase that
+  /// ends within the lower slow-call threshold, divided by this number, of the call's start is
+  /// counted as [Phase#OTHER], so that a fast call needs no array of phases.
   private static final int UNRECORDED_PART = 20;
 
-  /// The log shows these names in lower case.
+  /// The phases of a call. The log shows these names in lower case.
   public enum Phase {
     RIGHTS,
     QUEUE,
@@ -46,7 +46,8 @@ public final class CallTimer {
     this.thresholds = thresholds;
   }
 
-  /// Begins a call, or the next request of a stream. Without a threshold, the timer does not run.
+  /// Starts timing a call, or the next request of a stream. If no threshold for slow calls is set,
+  /// the timer does not run.
   public void start() {
     if (thresholds.lowerNanos() != Long.MAX_VALUE) {
       startedAt = clock.getAsLong();
@@ -62,7 +63,9 @@ public final class CallTimer {
     }
   }
 
-  /// @param time by the node's clock, and not in the future
+  /// Ends the present phase of the call at the given time, and enters the next phase.
+  ///
+  /// @param time a time by the node's clock that is not in the future
   public void enterAt(Phase next, long time) {
     if (phase == null) {
       return;
@@ -86,6 +89,8 @@ public final class CallTimer {
     }
   }
 
+  /// Stops timing the call.
+  ///
   /// @return whether the timer was running, and the call was slow
   public boolean stop() {
     if (phase == null) {

@@ -12,10 +12,10 @@ public interface Caller {
   /// A client that has not passed the authorizer. Its commands fail once the cluster has had users.
   Caller UNCHECKED = new FixedCaller(Authority.ANONYMOUS);
 
-  /// The node itself.
+  /// The caller that stands for the node itself.
   Caller NODE = new FixedCaller(Authority.NODE);
 
-  /// What the last check has allowed.
+  /// Returns what the last check of the caller's rights has allowed.
   Permit permit();
 
   /// The group that `default` stands for in this call, as in [User#home].
@@ -30,7 +30,7 @@ public interface Caller {
   /// @return whether the work may run now
   boolean takeTurn(long price, Runnable later);
 
-  /// Whether this node's policy has changed since the last check.
+  /// Whether this node's policy has changed since the last check of the caller's rights.
   boolean isOutdated();
 
   /// Checks the call against the newest policy.
@@ -38,11 +38,11 @@ public interface Caller {
   /// @param refused takes the error with which the call has to fail
   void checkAgain(Runnable allowed, Consumer<RpcError> refused);
 
-  /// Measures the call, if its method is [timed][ApiMethod#isTimed].
+  /// Returns the timer that measures the call, if its method is [timed][ApiMethod#isTimed].
   CallTimer timer();
 
   CallAudit audit();
 
-  /// The authority for a command in a group.
+  /// Returns the authority with which the caller proposes a command in a group.
   Authority authority(int group, Command command);
 }

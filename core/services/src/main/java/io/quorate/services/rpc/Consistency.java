@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 /// levels.
 ///
 /// @param minRevision the read sees this revision or a later one; 0 for any
-/// @param maxStalenessNanos for [Level#BOUNDED]: the read sees every write that was completed this
-///   time before it began
+/// @param maxStalenessNanos for [Level#BOUNDED]: the read sees every write that was completed at
+///   least this long before the read began
 public record Consistency(Level level, long minRevision, long maxStalenessNanos) {
   /// The consistency levels, strictest first.
   public enum Level {
-    /// Sees every write that was completed before the read began.
+    /// The read sees every write that was completed before the read began.
     LINEARIZABLE,
-    /// Sees at least the state of [Consistency#minRevision].
+    /// The read sees at least the state at the revision [Consistency#minRevision].
     SEQUENTIAL,
-    /// Sees a state of at most a given age.
+    /// The read sees a state of at most a given age.
     BOUNDED,
-    /// Sees the state that the node has.
+    /// The read sees whatever state the node has, however old.
     EVENTUAL
   }
 
@@ -37,7 +37,8 @@ public record Consistency(Level level, long minRevision, long maxStalenessNanos)
     return chosen == null ? serializable : chosen.level == Level.EVENTUAL;
   }
 
-  /// Parses request metadata. All parameters are null if absent.
+  /// Parses the consistency level of a read from the values of the request's metadata. Each
+  /// parameter is null if its value is absent.
   ///
   /// @param minRevision a revision
   /// @param maxStaleness whole milliseconds
@@ -83,7 +84,7 @@ public record Consistency(Level level, long minRevision, long maxStalenessNanos)
         return value;
       }
     } catch (NumberFormatException e) {
-      // Reported below.
+      // The exception below reports the malformed number.
     }
     throw new IllegalArgumentException(
         "%s must be a whole number from 0 to %s, not \"%s\"".formatted(key, most, text));

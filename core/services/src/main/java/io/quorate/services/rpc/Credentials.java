@@ -28,8 +28,8 @@ public record Credentials(
   }
 
   /// Whether the client is on the host of the node that it has called, or has a verified
-  /// certificate. One without an address uses a Unix socket, or is in the node's process. Other
-  /// loopback addresses do not count, because proxies use them for the calls of other hosts.
+  /// certificate. A client without an address uses a Unix socket, or is in the node's process.
+  /// Other loopback addresses do not count, because proxies use them for the calls of other hosts.
   public boolean isTrusted() {
     return isVouchedFor
         || commonName != null
@@ -38,7 +38,7 @@ public record Credentials(
         || address.equals("0:0:0:0:0:0:0:1");
   }
 
-  /// See [#isVouchedFor].
+  /// Returns these credentials, marked as coming from a trusted connection. See [#isVouchedFor].
   public Credentials vouchedFor() {
     return isTrusted() ? this : new Credentials(token, null, address, true, tenantUser);
   }
@@ -68,7 +68,7 @@ public record Credentials(
     return new Credentials(hasScheme ? token.substring(BEARER.length()) : token, null, "");
   }
 
-  /// Leaves out the token, which is a secret.
+  /// Describes the credentials without the token, which is a secret.
   @Override
   public String toString() {
     return "Credentials[commonName=" + commonName + ", address=" + address + "]";

@@ -26,13 +26,15 @@ public record Demand(
 
   /// What happens to an answer if the policy has changed since the check of its request.
   public enum Answer {
-    /// It is sent. It shows no data, or the group has checked the command when it applied it.
+    /// The answer is sent without a new check of rights, because it shows no data, or because the
+    /// group has checked the command when it applied it.
     UNCHECKED,
 
-    /// It is sent if the request is still allowed.
+    /// The answer is sent only if the new policy still allows the request.
     CHECKED,
 
-    /// The call is repeated, because its service has used the caller's rights.
+    /// The call is repeated under the new policy, because its service has used the caller's rights
+    /// to build the answer.
     REPEATED
   }
 
@@ -70,7 +72,8 @@ public record Demand(
     return new Demand(ANY_USER.suffices, uses, Answer.UNCHECKED, null);
   }
 
-  /// Only `root` and the administrators of a group may maintain it.
+  /// Returns the demand for maintaining a group, which only `root` and the administrators of that
+  /// group meet.
   public static Demand toMaintain(String group) {
     return of(List.of(new Use(group, List.of(), List.of(), Rights::mayMaintain)));
   }

@@ -11,18 +11,20 @@ import java.util.Map;
 /// their work, so consensus and timers never wait long. Work runs at once if no other work waits
 /// and the slice is not used up.
 public final class Gate {
-  /// The size of a slice, in the units of work of [Prices].
+  /// The amount of callers' work that one turn of the node loop may do, in the units of [Prices].
   private static final long SHARED_SLICE = 1_000;
 
-  /// The larger slice that applies while all calls come from one user in one group, because no
-  /// other caller needs protection then.
+  /// The larger amount of work that one turn of the node loop may do while all calls come from one
+  /// user in one group, because no other caller needs protection then.
   private static final long LONE_SLICE = 10_000;
 
   private static final long SHARED_FOR_NANOS = 1_000_000_000;
 
-  /// Work that has waited.
+  /// A piece of work that has waited at the gate for its turn.
   public interface Work {
-    /// @param isLate whether it has waited for half of the time that its call had left
+    /// Runs the work, now that its turn has come.
+    ///
+    /// @param isLate whether the work has waited for half of the time that its call had left
     void run(boolean isLate);
   }
 
@@ -31,8 +33,8 @@ public final class Gate {
   private final Node<?> node;
   private final FairQueue<Waiting> queue = new FairQueue<>();
 
-  /// The waiting renewals of leases. They go first, for up to half of each slice, because a late
-  /// renewal may let a lease expire.
+  /// The waiting renewals of leases. They go first, for up to half of the work of each turn of the
+  /// loop, because a late renewal may let a lease expire.
   private final FairQueue<Waiting> renewals = new FairQueue<>();
 
   /// For each connection, the number of [billed][#bill] calls that have not had their turn.
@@ -61,16 +63,18 @@ public final class Gate {
     }
   }
 
-  /// Counts work against the present slice, if the work may run now.
+  /// Lets work pass if it may run now, and then counts its price against the limit of the present
+  /// turn of the loop.
   ///
-  /// @return false if it has to [#await] its turn
+  /// @return false if the work has to [#await] its turn
   public boolean passes(long price) {
     boolean passes = queue.isEmpty() && renewals.isEmpty() && left() > 0;
     spent += passes ? price : 0;
     return passes;
   }
 
-  /// Runs work in a later turn of the loop. Its memory counts until then.
+  /// Queues work to run in a later turn of the loop. The memory of its call stays charged to the
+  /// caller's account until then.
   public void await(Charge charge, long price, boolean isRenewal, Work work) {
     charge.retain().setWaiting(true);
     (isRenewal ? renewals : queue).add(charge, price, new Waiting(charge, work));
@@ -78,9 +82,9 @@ public final class Gate {
   }
 
   /// Counts a call that has not waited for a turn, because it was refused or has only opened a
-  /// stream. Decoding such a call costs the loop nearly as much as serving it. If the slice is used
-  /// up, the cost becomes a *debt* of the call's connection, which then waits for its turn. So a
-  /// connection that floods the node is paused.
+  /// stream. Decoding such a call costs the loop nearly as much as serving it. If the loop has used
+  /// up its slice of work for this turn, the cost becomes a *debt* of the call's connection, which
+  /// then waits for its turn. So a connection that floods the node is paused.
   public void bill(Charge call) {
     var connection = call.ofConnection();
 
@@ -92,8 +96,8 @@ public final class Gate {
     }
   }
 
-  /// Queues the debts of a connection. They share one place in the queue, so that further debts
-  /// take no memory.
+  /// Queues the debts of a connection, which are the calls that were [billed][#bill] without having
+  /// had a turn. They share one place in the queue, so that further debts take no memory.
   private void awaitDebt(Charge connection) {
     Work pay =
         _ -> {

@@ -5,19 +5,21 @@ import java.util.List;
 
 /// The methods that one class serves.
 ///
-/// @param <S> that class
+/// @param <S> the class that serves the methods
 public record MethodTable<S>(List<Row<S>> rows) {
   /// A method with its handler.
   public record Row<S>(ApiMethod<?> method, Binder<S> binder) {}
 
   /// Adds a method to an API.
   public interface Binder<S> {
+    /// Registers the method, served by `service`, in `rpcs`.
+    ///
     /// @param group the group whose leader a call may require
     void bind(S service, Group<?> group, RpcMethods rpcs);
   }
 
   @SafeVarargs
-  @SuppressWarnings("varargs") // the list is a copy
+  @SuppressWarnings("varargs") // safe, because the list is a copy of the array
   public static <S> MethodTable<S> of(Row<S>... rows) {
     return new MethodTable<>(List.of(rows));
   }

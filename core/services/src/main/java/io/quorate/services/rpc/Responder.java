@@ -21,12 +21,14 @@ public interface Responder {
     fail(RpcError.of(why));
   }
 
-  /// Ends the call with a text that says more than the failure's own.
+  /// Ends the call with a failure, and with a more detailed text in place of the failure's standard
+  /// text.
   default void fail(Failure why, String text) {
     fail(RpcError.of(why, text));
   }
 
-  /// What the call holds of the node's memory. It is [Charge#NONE] if its transport counts nothing.
+  /// Returns the [Charge] that counts the node's memory held by this call. It is [Charge#NONE] if
+  /// the call's transport counts nothing.
   default Charge charge() {
     return Charge.NONE;
   }

@@ -18,26 +18,29 @@ public interface Right<Q> {
   Right<Object> ROOT = _ -> Demand.ROOT;
   Right<Object> ROOT_READS = _ -> Demand.ROOT.checked();
 
-  /// `root`, or the administrator of a tenant. The service keeps the latter within its tenant.
+  /// Requires `root`, or the administrator of a tenant. The service keeps the latter within its
+  /// tenant.
   Right<Object> ADMINISTRATOR = _ -> Demand.ofUser(User::isAdministrator);
 
   Right<Object> ADMINISTRATOR_READS = _ -> Demand.ofUser(User::isAdministrator).checked();
 
-  /// `root`, or an administrator of the group that the metadata name.
+  /// Requires `root`, or an administrator of the group that the call's metadata name.
   Right<Object> OWNER = call -> Demand.toMaintain(call.metadata().groupName());
 
   Right<Object> OWNER_READS = call -> Demand.toMaintain(call.metadata().groupName()).checked();
 
-  /// Some permission in the group that the metadata name.
+  /// Requires some permission in the group that the call's metadata name.
   Right<Object> USER = call -> call.keys().demand();
 
   /// Like [#USER], for a call that grants a lease.
   Right<Object> NEW_LEASE = call -> Demand.toGrantLease(call.metadata().groupName());
 
-  /// Like [#USER]. The service limits its answer to what the caller may read.
+  /// Requires the same as [#USER], for a call whose service limits its answer to what the caller
+  /// may read.
   Right<Object> FILTERED = call -> call.keys().demand().repeated();
 
-  /// Any user. The service limits its answer to the groups that the caller may use.
+  /// Admits any user, for a call whose service limits its answer to the groups that the caller may
+  /// use.
   Right<Object> OWN_GROUPS = _ -> Demand.ANY_USER.repeated();
 
   /// The rights to the keys that an operation reads and writes. As in etcd, an invalid operation
@@ -57,13 +60,15 @@ public interface Right<Q> {
 
   Demand of(Call<? extends Q> call) throws MalformedException, InvalidProtocolBufferException;
 
-  /// A call to check. Its request is decoded only if the right depends on it.
+  /// A call whose rights are to be checked. Its request is decoded only if the needed right depends
+  /// on it.
   record Call<Q>(Rpc.Metadata metadata, Bytes bytes, Reader<Q> reader, int maxTxnOps) {
     public Q request() throws MalformedException, InvalidProtocolBufferException {
       return reader.read(bytes);
     }
 
-    /// Begins to collect keys, in the group that the metadata name.
+    /// Returns an empty collector for the keys that the call uses in the group that its metadata
+    /// name.
     public KeyUses keys() {
       return new KeyUses(metadata.groupName());
     }

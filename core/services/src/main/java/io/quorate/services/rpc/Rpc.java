@@ -71,12 +71,13 @@ public interface Rpc {
       return new Metadata(true, consistency, sequence, group, isGroupOfUrl, credentials, caller);
     }
 
-    /// These metadata with another group.
+    /// Returns a copy of these metadata that names another group.
     public Metadata in(@Nullable String name) {
       return new Metadata(requiresLeader, consistency, sequence, name, false, credentials, caller);
     }
 
-    /// These metadata for a call at a listen URL that names a group.
+    /// Returns a copy of these metadata for a call that has arrived at a listen URL which names a
+    /// group.
     ///
     /// @throws IllegalArgumentException with a message for the client if the call names another
     ///   group
@@ -118,8 +119,8 @@ public interface Rpc {
     }
   }
 
-  /// Takes the answer, once, in the node's loop. It is dropped if the client has cancelled the
-  /// call.
+  /// Takes the answer to a unary call, once, in the node's loop. The answer is dropped if the
+  /// client has cancelled the call.
   interface Reply extends Responder, Requester {
     @Override
     default Charge charge() {
@@ -127,8 +128,8 @@ public interface Rpc {
     }
 
     /// Runs an action in the node's loop if the client cancels the call or disconnects, or if the
-    /// node stops. Only calls that may wait for long need it. They must still answer, so that a
-    /// stopping node can wait for what they clean up.
+    /// node stops. Only calls that may wait for long need this method. Such calls must still
+    /// answer, so that a stopping node can wait for what they clean up.
     default void whenCancelled(Runnable action) {}
 
     /// Whether the client has cancelled the call or has disconnected. Any thread may ask.

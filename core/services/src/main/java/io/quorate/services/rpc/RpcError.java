@@ -10,14 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// @param text the status message; etcd's clients match on its exact text
 /// @param reason null if no program has to recognize the error
 public record RpcError(Code code, String text, @Nullable Failure reason) {
-  /// How the logs show a call whose client has given up.
+  /// The error that the logs show for a call whose client has given up.
   public static final RpcError CANCELLED = new RpcError(Code.CANCELLED, "");
 
   public RpcError(Code code, String text) {
     this(code, text, null);
   }
 
-  /// A refusal without effect, after which clients try another node.
+  /// Returns the error of a node that is out of service. The refused call has had no effect, and
+  /// clients then try another node.
   public static RpcError outOfService(String why) {
     return of(Failure.OUT_OF_SERVICE, Failure.OUT_OF_SERVICE.text() + ": " + why);
   }
@@ -26,7 +27,8 @@ public record RpcError(Code code, String text, @Nullable Failure reason) {
     return of(why, why.text());
   }
 
-  /// A failure with a text that says more than its own.
+  /// Returns the error for a failure, with a more detailed text in place of the failure's standard
+  /// text.
   public static RpcError of(Failure why, String text) {
     return new RpcError(why.code(), text, why);
   }
@@ -37,7 +39,7 @@ public record RpcError(Code code, String text, @Nullable Failure reason) {
         "quorate: there is no group \"%s\": see quorate group list".formatted(name));
   }
 
-  /// For the calls of a group whose name has passed to a new group.
+  /// Returns the error for the calls of a group whose name has passed to a new group.
   public static RpcError replacedGroup(String name) {
     return of(
         Failure.GROUP_NOT_FOUND,
@@ -72,7 +74,8 @@ public record RpcError(Code code, String text, @Nullable Failure reason) {
     return reason == why;
   }
 
-  /// The same error as etcd's locks and elections send it. They have no codes (etcd-L3).
+  /// Returns this error in the form in which etcd's locks and elections send it: with the status
+  /// code `UNKNOWN`, because their errors have no codes (etcd-L3).
   public RpcError withoutCode() {
     return new RpcError(Code.UNKNOWN, text, reason);
   }

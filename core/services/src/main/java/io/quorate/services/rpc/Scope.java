@@ -4,11 +4,13 @@ package io.quorate.services.rpc;
 public enum Scope {
   /// The group that the call's metadata name serves the call.
   GROUP,
-  /// Like [#GROUP]. A node that is out of service still answers, in the group `default`.
+  /// Like [#GROUP], the group that the call's metadata name serves the call. In addition, a node
+  /// that is out of service still answers, in the group `default`.
   DIAGNOSTIC,
   /// The group `default` serves the call, whichever group the metadata name.
   CLUSTER,
-  /// Like [#CLUSTER], but the call is about the group that the metadata name.
+  /// As with [#CLUSTER], the group `default` serves the call, but the call is about the group that
+  /// its metadata name.
   ABOUT_GROUP;
 
   /// Whether the metadata choose the group that serves a call.

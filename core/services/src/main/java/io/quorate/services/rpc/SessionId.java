@@ -18,7 +18,7 @@ public record SessionId(long origin, long group, long number) {
     return (origin ^ cluster) >>> SALT_BITS == 0;
   }
 
-  /// Parses an id.
+  /// Parses the id of a session from its text form.
   ///
   /// @throws IllegalArgumentException with a message for the client if it is not valid
   public static SessionId parse(String text) {
@@ -36,7 +36,7 @@ public record SessionId(long origin, long group, long number) {
           return id;
         }
       } catch (NumberFormatException e) {
-        // Reported below.
+        // The exception below reports the malformed id.
       }
     }
     throw new IllegalArgumentException("\"%s\" is not the id of a session".formatted(text));
@@ -58,12 +58,12 @@ public record SessionId(long origin, long group, long number) {
   /// @param acknowledged the request number up to which the client needs no more answers
   public record Sequence(SessionId session, long number, long acknowledged) {
 
-    /// The highest acknowledged number. It keeps the numbers of a session's unacknowledged requests
-    /// below [Long#MAX_VALUE].
+    /// The highest request number that a client may acknowledge. The limit keeps the numbers of a
+    /// session's unacknowledged requests below [Long#MAX_VALUE].
     private static final long MAX_ACKNOWLEDGED =
         Long.MAX_VALUE - WriteLimits.MAX_UNACKNOWLEDGED - 1;
 
-    /// Parses the request metadata.
+    /// Parses the place of a request in its session from the value of the request's metadata.
     ///
     /// @throws IllegalArgumentException with a message for the client if the value is not valid
     public static Sequence parse(String text) {
@@ -78,6 +78,8 @@ public record SessionId(long origin, long group, long number) {
           second < 0 ? 0 : whole(text, second + 1, text.length()));
     }
 
+    /// Creates a sequence after checking the request's number and the acknowledged number.
+    ///
     /// @throws IllegalArgumentException with a message for the client if the numbers are not valid
     public static Sequence of(SessionId session, long number, long acknowledged) {
       if (acknowledged < 0 || acknowledged > MAX_ACKNOWLEDGED) {

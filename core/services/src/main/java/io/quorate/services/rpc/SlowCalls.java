@@ -17,10 +17,10 @@ public final class SlowCalls {
   private static final int LINES_PER_INTERVAL = 10;
   private static final long INTERVAL_NANOS = 10_000_000_000L;
 
-  /// A call is slow if it exceeds one of these.
+  /// The limits on the duration of a call. A call is slow if it exceeds one of them.
   ///
-  /// @param callNanos for the whole call
-  /// @param storeNanos for reading and applying
+  /// @param callNanos the limit for the whole call
+  /// @param storeNanos the limit for the time spent reading from the store and applying commands
   public record Thresholds(long callNanos, long storeNanos) {
     public static final Thresholds NEVER = new Thresholds(Long.MAX_VALUE, Long.MAX_VALUE);
 
@@ -57,12 +57,13 @@ public final class SlowCalls {
     return new CallTimer(clock, thresholds);
   }
 
-  /// The number of slow calls, logged or not.
+  /// The number of slow calls, whether or not they were logged.
   public long count() {
     return count;
   }
 
-  /// Takes a call that [CallTimer#stop] has found slow.
+  /// Counts a call that [CallTimer#stop] has found slow, and logs it unless the log's rate limit is
+  /// reached.
   ///
   /// @param call describes the call. It is invoked within this method, or not at all
   public void add(CallTimer timer, Supplier<CallSummary> call) {

@@ -11,20 +11,21 @@ import org.jspecify.annotations.Nullable;
 public interface StreamRpc {
   /// Opens a call for a client. The first request comes after [Responses#requestNext()].
   ///
-  /// @return takes the client's requests
+  /// @return the handler that takes the client's requests
   Requests open(Rpc.Metadata metadata, Responses responses);
 
-  /// The client's side of a call. No method is called after the call has ended.
+  /// The handler of what the client of a stream sends and does. No method is called after the call
+  /// has ended.
   interface Requests {
     void onRequest(Bytes request);
 
-    /// The client sends no more requests, but still reads responses.
+    /// Called when the client has sent its last request. The client still reads responses.
     void onEnd();
 
-    /// The call has ended: the client has gone, or the node has ended it.
+    /// Called when the call has ended, because the client has gone or the node has ended the call.
     void onCancel();
 
-    /// The client reads again, after [Responses#isReady()] was false.
+    /// Called when the client reads again, after [Responses#isReady()] was false.
     void onReady();
   }
 
@@ -42,9 +43,11 @@ public interface StreamRpc {
   /// A stream that another node serves. That node checks the rights of its requests.
   interface Forwarded extends Requests {}
 
-  /// The node's side of a call. Responses are dropped after the call has ended.
+  /// The interface through which a service sends the responses of a stream, and asks for requests.
+  /// Responses are dropped after the call has ended.
   interface Responses extends Responder {
-    /// Allows one more request. It never arrives within this call.
+    /// Allows the client's next request to be delivered. That request never arrives before this
+    /// method has returned.
     void requestNext();
 
     /// Whether the client keeps up with the responses. Responses that are sent while it does not

@@ -1,4 +1,4 @@
-/// The calls of clients, without their transport.
+/// The abstractions for the calls of clients, independent of their transport.
 ///
 /// Each service declares its methods in a [MethodTable]. An [ApiMethod] states all that the node
 /// knows about one method: its gRPC descriptor, [Scope], [Right], audit target, JSON paths and

@@ -27,8 +27,8 @@ public final class AutoCompactor {
   private Retention retention = Retention.EVERYTHING;
   private long tick;
 
-  /// The store's revision at each of the last ticks. The oldest one is as old as the retention
-  /// time.
+  /// The store's revision at each of the last periodic checks. The oldest one is as old as the
+  /// retention time.
   private final ArrayDeque<Long> revisions = new ArrayDeque<>();
 
   private long ticks;
@@ -68,8 +68,8 @@ public final class AutoCompactor {
     }
   }
 
-  /// The latest revision that may be compacted at this tick. With a retention by time, this is 0
-  /// until that time has passed once.
+  /// Returns the latest revision that may be compacted at this periodic check. With a retention by
+  /// time, the result is 0 until the retention time has passed once.
   private long takeCompactable() {
     return switch (retention) {
       case Retention.Time(long nanos) ->

@@ -13,8 +13,9 @@ import java.util.TreeSet;
 /// Such a compaction keeps the deletions (etcd-93), and with long keys they take as much space as
 /// the keys did. So if a disk needs that space, a node compacts one revision more.
 final class DeleteCompactor {
-  /// Kept deletions are worth a further compaction if they exceed both the group's size divided by
-  /// this number, and `MIN_KEPT_BYTES`.
+  /// The divisor of the threshold for a second compaction. The deletions that a compaction has kept
+  /// are worth a further compaction if their size exceeds both `MIN_KEPT_BYTES` and the group's
+  /// size divided by this number.
   private static final int KEPT_PART = 8;
 
   private static final long MIN_KEPT_BYTES = 64 << 10;

@@ -19,7 +19,8 @@ final class EarlyCompaction {
     this.stored = stored;
   }
 
-  /// Continues when the history is purged, or when the attempt has failed.
+  /// Compacts the group up to its newest revision, and runs `then` when the history is purged or
+  /// the attempt has failed.
   void run(Runnable then) {
     waiting.add(then);
     if (waiting.size() > 1) {

@@ -37,7 +37,7 @@ public final class MachineCompactor {
   private final Group<Outcome> group;
   private final KeyView store;
 
-  /// The log needs no compaction up to this revision of the store.
+  /// The store revision up to which the machine's log has been checked and needs no compaction.
   private long checked = 1;
 
   public MachineCompactor(Group<Outcome> group, KeyView store) {

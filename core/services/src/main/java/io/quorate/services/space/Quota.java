@@ -44,6 +44,8 @@ public final class Quota {
   /// The maximum number of writes that wait for the writes in flight.
   private static final int MAX_WAITING = 10_000;
 
+  /// A write that the quota has admitted, or has yet to admit.
+  ///
   /// @param cost what the write counts toward the quota
   /// @param mostBytes the most bytes that the write may store
   private record Write(
@@ -66,17 +68,20 @@ public final class Quota {
   private @Nullable Baseline deletesSince;
   private boolean hasRefusedDelete;
 
-  /// The most that the writes on credit may have stored. It is reset whenever a write fits within
-  /// the quota, or is refused at the quota while no purge runs.
+  /// An upper bound for the bytes stored by writes on credit, which are the writes admitted above
+  /// the quota while a purge is under way. It is reset whenever a write fits within the quota, or
+  /// is refused at the quota while no purge runs.
   private long creditedBytes;
 
-  /// The most that the writes under way may store.
+  /// An upper bound for the bytes that the writes under way may store.
   private long reservedBytes;
 
   private final ArrayDeque<Write> waiting = new ArrayDeque<>();
   private boolean isStartingWrites;
 
-  /// @param bytes the quota; negative: none
+  /// Creates the quota of one group.
+  ///
+  /// @param bytes the quota in bytes; negative for no quota
   /// @param maxValueBytes the size that a stored value may have
   public Quota(
       Node<Outcome> node,
@@ -146,8 +151,8 @@ public final class Quota {
     return !hasRefusedDelete;
   }
 
-  /// Whether the history of deletes has taken its part of the reserve, so that a compaction has to
-  /// come first.
+  /// Whether the group refuses deletes, because their history has used up its part of the disk's
+  /// reserve, so that a compaction has to come first.
   public boolean refusesDeletes() {
     return !chargeDeletes();
   }
@@ -184,7 +189,8 @@ public final class Quota {
     return !stored.node().fullDisks().allowGrowth(stored.group());
   }
 
-  /// Whether a write fits, if need be on credit.
+  /// Whether a write fits within the quota and the disk space. While a purge is under way, a write
+  /// may also be admitted on credit, above the quota.
   private boolean takeRoom(long cost, long mostBytes) {
     if (lacksDiskSpace()) {
       return false;
@@ -234,7 +240,7 @@ public final class Quota {
   /// Admits and proposes a write that is no request of etcd's API. Without space, its outcome is
   /// [Failure#NO_SPACE].
   ///
-  /// @param cost about what it stores; 0 if it needs no space
+  /// @param cost about how many bytes the write stores; 0 if it needs no space
   public void admitAndPropose(
       long cost, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {
     var write = new Write(cost, cost, call, propose);

@@ -16,8 +16,8 @@ public final class Reclaimer {
   /// The maximum number of groups that are measured in one interval.
   private static final int MEASURED_AT_ONCE = 32;
 
-  /// After a rewrite, the task pauses this many times as long as the rewrite took. So clients keep
-  /// most of the disk's bandwidth.
+  /// The factor for the pause after a rewrite of a group's files: the task pauses this many times
+  /// as long as the rewrite took, so that clients keep most of the disk's bandwidth.
   private static final int REST = 4;
 
   /// On a disk without room for replicas, the tolerated dead space is divided by this number.
@@ -31,12 +31,16 @@ public final class Reclaimer {
   private int measuring;
   private long restsUntil = Long.MIN_VALUE;
 
+  /// Creates the reclaimer of a node.
+  ///
   /// @param quotas supplies the quota of each group on this node
   public Reclaimer(Node<?> node, Supplier<Stream<Quota>> quotas) {
     this.node = node;
     this.quotas = quotas;
   }
 
+  /// Schedules the periodic run that reclaims dead space.
+  ///
   /// @param tasks the tasks of the group `default`
   public void addTo(GroupTasks tasks) {
     tasks.every(INTERVAL_NANOS, () -> true, this::run);

@@ -28,10 +28,12 @@ public final class RateLimit {
     bytes.setRate(rates.writeBytes());
   }
 
-  /// Bills calls. Reads never wait behind writes that exceed their own limit.
+  /// Counts calls and their written bytes against the group's rate limits, and makes them wait if a
+  /// limit is exceeded. Reads never wait behind writes that exceed the limit on written bytes.
   ///
   /// @param later runs when the calls may run, unless this method returns true
-  /// @param refused runs instead if that takes too long; null if the calls wait as long as it takes
+  /// @param refused runs instead of `later` if the wait takes too long; null if the calls wait as
+  ///   long as it takes
   /// @return whether the calls may run now
   public boolean admits(
       Charge charge, int count, long writtenBytes, Runnable later, @Nullable Runnable refused) {

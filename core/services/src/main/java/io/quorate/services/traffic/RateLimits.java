@@ -19,10 +19,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the [Rates] of all groups. Only the node that serves a call bills it.
+/// Applies the rate limits ([Rates]) of all groups. Only the node that serves a call counts it
+/// against the limits.
 public final class RateLimits {
-  /// The methods that use a group's data. Those of operators are free, so that they can always
-  /// inspect a group and lift its limits.
+  /// The name prefixes of the methods that are rate-limited, which are those that use a group's
+  /// data. The methods of operators are not limited, so that operators can always inspect a group
+  /// and lift its limits.
   private static final List<String> LIMITED =
       List.of(
           "etcdserverpb.KV/",
@@ -66,7 +68,7 @@ public final class RateLimits {
     return limits.isEmpty() ? null : limits.get(followed.resolve(named, caller.home()));
   }
 
-  @SuppressWarnings("ReferenceEquality") // each change makes a new directory
+  @SuppressWarnings("ReferenceEquality") // each change makes a new directory object
   private void follow() {
     if (directory.get() == followed) {
       return;
@@ -89,7 +91,8 @@ public final class RateLimits {
     before.values().forEach(lifted -> lifted.set(Rates.NONE));
   }
 
-  /// Limits the unary methods. The authorizer bills the requests of streams.
+  /// Wraps the unary methods so that they obey the rate limits. The requests of streams are counted
+  /// by the authorizer instead.
   ///
   /// @param own the methods as this node serves them itself
   public RpcMethods protect(RpcMethods own, Function<String, ApiMethod<?>> declared) {
@@ -114,8 +117,8 @@ public final class RateLimits {
     };
   }
 
-  /// Bills one call. A transaction across groups counts as a call in each group, and its bytes are
-  /// divided among the groups that it writes.
+  /// Counts one call against the rate limits of its groups. A transaction across groups counts as a
+  /// call in each group, and its bytes are divided among the groups that it writes.
   private final class LimitedCall {
     private final Rpc rpc;
     private final Rpc.Metadata metadata;

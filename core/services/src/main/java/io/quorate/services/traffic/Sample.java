@@ -12,23 +12,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The loads of one second, in bounded tables.
+/// The load that groups, users, addresses and key prefixes have caused during one second, in tables
+/// of bounded size.
 final class Sample {
   private static final int MAX_ROWS = 4_096;
 
   /// The maximum number of rows per group, so that a group with countless prefixes does not hide
-  /// those of the others.
+  /// the prefixes of other groups.
   private static final int MAX_ROWS_OF_GROUP = 512;
 
   private static final int REPORTED_ROWS = 50;
   private static final int MAX_PREFIX_BYTES = 64;
   private static final ByteString OTHERS = ByteString.copyFromUtf8("(others)");
 
-  /// The loads of one kind, by group and name.
+  /// The loads of one kind (groups, users, addresses or key prefixes), by group and name.
   private static final class Table {
     private final Map<String, Map<ByteString, Load>> rows = new LinkedHashMap<>();
     private int size;
 
+    /// Returns the row for a name in a group. If the table is full, a new name gets the group's row
+    /// "(others)" instead.
+    ///
     /// @param isKept whether the name gets a row even if the table is full
     Load row(String group, ByteString name, boolean isKept) {
       var ofGroup = rows.computeIfAbsent(group, _ -> new LinkedHashMap<>());
@@ -115,7 +119,7 @@ final class Sample {
   void addHeld(AccountTree accounts) {
     for (var group : accounts.root().children()) {
       if (group.name().equals(AccountTree.STRANGERS) && group.connections() == 0) {
-        continue; // the calls of other nodes, such as the one for this sample
+        continue; // skip the calls of other nodes, such as the one that asks for this sample
       }
       groups.row(group.name(), ByteString.EMPTY, true).heldBytes += group.bytes();
       addLargest(group.children(), group, users);
@@ -135,7 +139,7 @@ final class Sample {
                 each.bytes());
   }
 
-  /// Adds the report of a node.
+  /// Adds the loads that one node has reported to this sample.
   void add(TopResponse report) {
     groups.addAll(report.getGroupsList());
     users.addAll(report.getUsersList());
@@ -143,7 +147,9 @@ final class Sample {
     prefixes.addAll(report.getPrefixesList());
   }
 
-  /// @param group empty for all
+  /// Builds the response that lists the heaviest rows of each table.
+  ///
+  /// @param group the group to report on; empty for all groups
   TopResponse.Builder report(String group) {
     return TopResponse.newBuilder()
         .addAllGroups(groups.heaviest(group))

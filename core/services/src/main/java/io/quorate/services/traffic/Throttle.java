@@ -15,14 +15,16 @@ final class Throttle {
   /// The credit is checked at least this often, because the rate may have been raised.
   private static final long LONGEST_SLEEP_NANOS = 100_000_000;
 
-  /// One call that waits, perhaps at one throttle after another. It ends once.
+  /// One call that waits, perhaps at one throttle after another. The wait ends exactly once.
   static final class Wait {
     final Charge charge;
     private @Nullable Runnable admitted;
     private @Nullable Runnable refused;
     private @Nullable Throttle at;
 
-    /// @param refused null if the call waits as long as it takes
+    /// Creates the wait of one call.
+    ///
+    /// @param refused runs if the wait takes too long; null if the call waits as long as it takes
     Wait(Charge charge, Runnable admitted, @Nullable Runnable refused) {
       this.charge = charge;
       this.admitted = admitted;
@@ -52,7 +54,7 @@ final class Throttle {
   private final Runnable refresh;
   private final FairQueue<Waiting> queue = new FairQueue<>();
 
-  /// The entries of the queue whose calls have not been refused.
+  /// The number of entries in the queue whose calls have not been refused.
   private int live;
 
   private long perSecond;
@@ -60,7 +62,9 @@ final class Throttle {
   private long creditedAt;
   private boolean isPlanned;
 
-  /// @param refresh sets the newest rate
+  /// Creates a throttle that has no limit until a rate is set.
+  ///
+  /// @param refresh updates the throttle to the newest configured rate
   Throttle(Node<?> node, Runnable refresh) {
     this.refresh = refresh;
     this.node = node;
@@ -80,7 +84,7 @@ final class Throttle {
     }
   }
 
-  /// Bills an amount if it may pass now.
+  /// Returns whether an amount may pass the throttle now, and if so, deducts it from the credit.
   boolean passes(long amount) {
     if (perSecond == 0 || amount == 0) {
       return true;
@@ -98,7 +102,8 @@ final class Throttle {
     return perSecond == 0 || credit >= 1;
   }
 
-  /// Runs `next` when the amount has been billed, unless the call has ended before.
+  /// Queues a call, and runs `next` when its amount has been deducted from the credit, unless the
+  /// call has ended before.
   void await(Wait call, long amount, Runnable next) {
     if (queue.size() > 2 * live + 16) {
       dropEnded();

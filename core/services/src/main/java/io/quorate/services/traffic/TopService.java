@@ -59,9 +59,11 @@ public final class TopService {
   /// The callers that wait for the sample that is under way. They all share it.
   private final List<Consumer<Sample>> looking = new ArrayList<>();
 
-  /// The calls that share a round, by the group that they ask for.
+  /// The calls that share one survey of all nodes, by the group that they ask about.
   private final Map<String, List<Rpc.Reply>> rounds = new LinkedHashMap<>();
 
+  /// Creates the service that shows who causes the load.
+  ///
   /// @param served the group `default`
   public TopService(
       ServedGroup served, Traffic traffic, AccountTree accounts, Forwarder forwarder) {
@@ -79,7 +81,7 @@ public final class TopService {
     }
   }
 
-  /// Adds the method for other nodes.
+  /// Registers the method with which other nodes ask this node for a sample of its load.
   public void addTo(RpcMethods forNodes) {
     SAMPLE.offer(forNodes, (group, _, then) -> sample(group, then));
   }
@@ -127,7 +129,8 @@ public final class TopService {
     }
   }
 
-  /// Asks all nodes once.
+  /// One survey that asks all nodes for a sample of their load, and answers the waiting calls with
+  /// the sum.
   private final class Round {
     private final String group;
     private final List<Rpc.Reply> calls;

@@ -39,7 +39,7 @@ public final class Traffic {
     }
   }
 
-  /// Counts for one caller.
+  /// Counts the calls, bytes and latencies of one caller.
   public final class Meter {
     private final Totals totals;
     private final String group;
@@ -71,7 +71,8 @@ public final class Traffic {
   private final Supplier<GroupDirectory> directory;
   private final Map<String, Totals> byGroup = new LinkedHashMap<>();
 
-  /// Null unless a call of `Top` is under way.
+  /// The sample into which users, addresses and key prefixes are counted; null unless a call of
+  /// `Top` is under way.
   private @Nullable Sample sample;
 
   public Traffic(Supplier<GroupDirectory> directory) {
@@ -84,12 +85,16 @@ public final class Traffic {
         && (error.is(Failure.TOO_MANY_REQUESTS) || error.is(Failure.TOO_MUCH_UNREAD));
   }
 
+  /// Returns a meter that counts the traffic of one caller.
+  ///
   /// @param group the group of the caller's account
   public Meter meter(String group, String user, String address) {
     return new Meter(group, user, address);
   }
 
-  /// @param group one that exists, or [AccountTree#STRANGERS]
+  /// Returns the traffic totals of a group, and creates them if needed.
+  ///
+  /// @param group the name of an existing group, or [AccountTree#STRANGERS]
   public Totals totalsOf(String group) {
     var totals = byGroup.get(group);
 

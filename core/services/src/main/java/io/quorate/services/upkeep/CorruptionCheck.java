@@ -41,10 +41,11 @@ public final class CorruptionCheck {
   /// How long the leader waits for the hashes of a piece.
   private static final long PATIENCE_NANOS = 10_000_000_000L;
 
-  /// A piece is read up to this many times if a compaction comes between the reads of the replicas.
+  /// The maximum number of times that a piece is read. A piece is read again if a compaction comes
+  /// between the reads of the replicas.
   private static final int ATTEMPTS = 3;
 
-  /// One attempt to compare a piece.
+  /// One attempt to compare the hashes that the voters compute for one piece of the store.
   private final class Round {
     private final Piece piece;
     private final int attempt;
@@ -52,6 +53,8 @@ public final class CorruptionCheck {
     private final Map<Long, PieceAnswer> answers = new TreeMap<>();
     private boolean isOver;
 
+    /// Creates an attempt to compare one piece.
+    ///
     /// @param onEnd runs when the whole check has ended, or when this node cannot continue it
     Round(Piece piece, int attempt, Runnable onEnd) {
       this.piece = piece;
@@ -100,7 +103,9 @@ public final class CorruptionCheck {
       }
     }
 
-    /// @return the next round; null at the end of the check
+    /// Compares the voters' hashes of this piece, and raises the alarm if they differ.
+    ///
+    /// @return the next comparison to make; null at the end of the check
     private @Nullable Round compare(Piece.Hash here) {
       var byHash = new LinkedHashMap<Piece.Hash, List<Long>>();
       answers.forEach((id, answer) -> {
@@ -136,6 +141,8 @@ public final class CorruptionCheck {
     this.own = own;
   }
 
+  /// Schedules the corruption check to run again and again.
+  ///
   /// @param intervalNanos the time between the end of a check and the start of the next one
   public void addTo(GroupTasks tasks, long intervalNanos) {
     tasks.whenever(
@@ -159,9 +166,10 @@ public final class CorruptionCheck {
         Piece.first(store.compacted(), last, store.limits().checkPieceBytes()));
   }
 
-  /// A replica is corrupt if it differs from a majority of the voters.
+  /// Raises the alarm `CORRUPT` after the hashes of a piece have differed. A replica counts as
+  /// corrupt if it differs from a majority of the voters.
   ///
-  /// @param equal the nodes with each hash
+  /// @param equal the nodes, grouped by the hash that they have reported
   private void onDifference(Collection<List<Long>> equal, long revision) {
     served.checkProgress().onDifference();
     if (equal.removeIf(same -> same.size() > group.replica().voters().size() / 2)) {

@@ -25,6 +25,8 @@ public final class DirectoryPublisher {
   private final ClusterView store;
   private final Publication own;
 
+  /// Creates the publisher of this node's entry in the directory.
+  ///
   /// @param own the entry of this node
   public DirectoryPublisher(
       Node<Outcome> node, Group<Outcome> group, ClusterView store, Publication own) {
@@ -47,7 +49,8 @@ public final class DirectoryPublisher {
     return Callback.of(_ -> done.after(0), _ -> done.after(GroupTasks.RETRY_NANOS));
   }
 
-  /// Returns null if this node has nothing to publish now.
+  /// Returns the next command that publishes this node's entry or disk id in the directory; null if
+  /// this node has nothing to publish now.
   private @Nullable Command next() {
     if (group.leadership().leader() == null) {
       return null;

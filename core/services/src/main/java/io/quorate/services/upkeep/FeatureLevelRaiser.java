@@ -32,6 +32,8 @@ public final class FeatureLevelRaiser {
   private final ClusterView store;
   private final Consumer<String> log;
 
+  /// Creates the task that raises the feature level of one group.
+  ///
   /// @param log takes a line when this node has raised the level
   public FeatureLevelRaiser(
       Node<Outcome> node, Group<Outcome> group, ClusterView store, Consumer<String> log) {
@@ -60,9 +62,10 @@ public final class FeatureLevelRaiser {
     return store.featureLevel() < level && !store.directory().isEmpty();
   }
 
-  /// A leader with version 0.8.0 waits for a lost node indefinitely, while this node holds its
-  /// commands back. So a follower raises the level if its leader has not. It needs links to a
-  /// quorum, because otherwise the group may depend on nodes that are too old for the level.
+  /// Raises the feature level from a follower if the leader has not done so. A leader with version
+  /// 0.8.0 waits for a lost node indefinitely, while this node holds its commands back. The
+  /// follower needs links to a quorum, because otherwise the group may depend on nodes that are too
+  /// old for the level.
   private void raiseAsFollower(GroupTasks.Done done) {
     var quorum = Quorum.ofElectedTerms(group.replica().era());
     if (isBelow(FeatureLevel.OLDEST_PEER)
@@ -88,9 +91,9 @@ public final class FeatureLevelRaiser {
     propose(level, done);
   }
 
-  /// The highest level that all nodes have published and named in their hellos.
+  /// Returns the highest feature level that all nodes have published and named in their hellos.
   ///
-  /// @param certain the result if there is no higher one
+  /// @param certain the level to return if the nodes support no higher one
   private long highestSupported(long certain) {
     long published = store.directory().stream().mapToLong(NodeEntry::understands).min().orElse(0);
     long level = Math.min(published, FeatureLevel.UNDERSTOOD);

@@ -13,11 +13,12 @@ import java.util.function.Consumer;
 
 /// Hashes the replicas of this node for the [CorruptionCheck] of their leaders.
 ///
-/// After each piece, the node takes a rest, and its answer asks the leader to wait for the end of
-/// that rest. The rests of all groups add up. So the checks take a fixed share of the time of one
-/// reader, however large and however many the groups are.
+/// After hashing each piece of a store, the node takes a rest, and its answer asks the leader to
+/// wait for the end of that rest. The rests of all groups add up. So the checks take a fixed share
+/// of the time of one reader, however large and however many the groups are.
 public final class ReplicaHashes {
-  /// The node rests this many times as long as a piece has taken.
+  /// The factor for the pause after hashing a piece: the node rests this many times as long as the
+  /// piece has taken.
   private static final int REST = 24;
 
   /// The most time that is counted for one piece. A piece that takes longer has met a stall, which
@@ -31,7 +32,7 @@ public final class ReplicaHashes {
     this.node = node;
   }
 
-  /// Adds the method for other nodes.
+  /// Registers the method with which leaders on other nodes ask this node for the hash of a piece.
   public void addTo(RpcMethods forNodes, GroupRegistry groups) {
     NodeApi.HASH_PIECE.offer(
         forNodes,
@@ -45,8 +46,8 @@ public final class ReplicaHashes {
         });
   }
 
-  /// Hashes a piece. It waits for a barrier first, because the leader may have applied more entries
-  /// than this replica.
+  /// Hashes one piece of a replica's store. It waits for a read barrier first, because the leader
+  /// may have applied more entries than this replica.
   void hash(ServedGroup served, Piece piece, Runnable failed, Consumer<PieceAnswer> then) {
     served.group().barrier(Callback.of(_ -> read(served, piece, failed, then), _ -> failed.run()));
   }

@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// Tells the operator which work of this node's replicas keeps failing or has to wait, and why. The
-/// log gets a line when that begins, and when it ends. The node's status shows the current
-/// setbacks.
+/// log gets a line when such a setback begins, and when it ends. The node's status shows the
+/// current setbacks.
 public final class SetbackReport {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
@@ -34,6 +34,8 @@ public final class SetbackReport {
 
   private final Map<String, Set<String>> logged = new TreeMap<>();
 
+  /// Creates the report of this node's setbacks.
+  ///
   /// @param info takes log lines about normal operation
   public SetbackReport(Node<?> node, GroupRegistry groups, Consumer<String> info) {
     this.node = node;
@@ -41,6 +43,8 @@ public final class SetbackReport {
     this.info = info;
   }
 
+  /// Schedules the periodic check that logs new and ended setbacks.
+  ///
   /// @param tasks the tasks of the group `default`
   public void addTo(GroupTasks tasks) {
     tasks.every(INTERVAL_NANOS, () -> true, this::logChanges);

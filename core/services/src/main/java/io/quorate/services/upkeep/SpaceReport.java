@@ -37,6 +37,8 @@ public final class SpaceReport {
   private List<String> loggedStopped = List.of();
   private List<String> loggedRefusing = List.of();
 
+  /// Creates the report of this node's waits for disk space and images.
+  ///
   /// @param info takes log lines about normal operation
   public SpaceReport(Node<?> node, GroupRegistry groups, Consumer<String> info) {
     this.node = node;
@@ -45,12 +47,14 @@ public final class SpaceReport {
     node.table().onImage(this::onImage);
   }
 
+  /// Schedules the periodic check that logs new and ended waits.
+  ///
   /// @param tasks the tasks of the group `default`
   public void addTo(GroupTasks tasks) {
     tasks.every(INTERVAL_NANOS, () -> true, this::logChanges);
   }
 
-  /// The present waits.
+  /// Returns a warning for each present wait for disk space or for an image.
   public List<String> warnings() {
     var lines = new ArrayList<String>();
     var disks = node.diskStates();
@@ -115,7 +119,7 @@ public final class SpaceReport {
     }
   }
 
-  // Full disks
+  // The methods below describe the groups that full disks affect.
 
   private List<String> stopped() {
     return namesOf(group -> !group.group().replica().isFollowing());
@@ -146,10 +150,10 @@ public final class SpaceReport {
         + (more > 0 ? "%s and %s more".formatted(first, more) : first);
   }
 
-  // Deletes
+  // The methods below report deletes that wait for disk space.
 
-  /// The wait of a group's delete for disk space. It is left out if its revision is compacted
-  /// already, because `DeleteCompactor` ends such a wait.
+  /// Returns the wait of a group's delete for disk space, if there is one. The wait is left out if
+  /// the delete's revision is compacted already, because `DeleteCompactor` ends such a wait.
   private static Optional<DeleteWait> waitOf(ServedGroup group) {
     var store = group.store();
 
@@ -181,7 +185,7 @@ public final class SpaceReport {
                 GroupEntry.option(group.name())));
   }
 
-  // Images
+  // The methods below report the images that arrive at this node, or wait for disk space.
 
   private void onImage(int number, ImageEvent event) {
     var before =

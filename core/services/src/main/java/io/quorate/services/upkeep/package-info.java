@@ -6,10 +6,10 @@
 /// | [FeatureLevelRaiser] | raises the feature level when all nodes support it |
 /// | [CorruptionCheck] | compares the data of the replicas, which [ReplicaHashes] reads |
 ///
-/// `GroupTasks` runs them, and also the tasks that end transactions and deletions.
+/// `GroupTasks` runs these tasks, and also the tasks that end transactions and deletions.
 ///
-/// All of them run on every node, but only the leader raises the level and compares. So a new
-/// leader can continue at once.
+/// All of these tasks run on every node, but only the leader raises the feature level and compares
+/// replicas. So a new leader can continue at once.
 @NullMarked
 package io.quorate.services.upkeep;
 

@@ -4,10 +4,10 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import java.util.Arrays;
 
-/// Consecutive events as the fields of a `WatchResponse`, without an object for each. The lists of
-/// all watchers that get some of them refer to the same chunk.
+/// Consecutive watch events, encoded as the fields of a `WatchResponse`, without an object for each
+/// event. The [EventList]s of all watchers that get some of these events refer to the same chunk.
 final class EventChunk {
-  /// A chunk has up to this size, or a single event.
+  /// The maximum size of a chunk in bytes. A chunk is larger only if it holds a single event.
   private static final int BYTES = 64 << 10;
 
   private final int capacity;
@@ -18,9 +18,11 @@ final class EventChunk {
 
   private int size;
 
-  /// The number of references from lists.
+  /// The number of references to this chunk from [EventList]s.
   int users;
 
+  /// Creates an empty chunk that has room for at least its first event.
+  ///
   /// @param first the encoded event for which the chunk needs room. It still has to be passed to
   ///   [#add]
   EventChunk(Bytes first) {
@@ -28,7 +30,7 @@ final class EventChunk {
     fields = new WireWriter(capacity);
   }
 
-  /// Its size in memory, without the offsets.
+  /// Returns the chunk's size in memory, without the offsets of its events.
   int capacity() {
     return capacity;
   }
@@ -37,7 +39,9 @@ final class EventChunk {
     return fields.length() + EventList.FIELD_BYTES + encoded.length() <= capacity;
   }
 
-  /// @param encoded see [io.quorate.store.etcd.watch.Event#encoded]
+  /// Appends an event to the chunk.
+  ///
+  /// @param encoded the encoded event; see [io.quorate.store.etcd.watch.Event#encoded]
   void add(Bytes encoded) {
     fields.u8(EventList.EVENTS_TAG);
     fields.bytes(encoded);
@@ -47,14 +51,14 @@ final class EventChunk {
     offsets[size] = fields.length();
   }
 
-  /// The number of events.
+  /// The number of events in the chunk.
   int size() {
     return size;
   }
 
-  /// The fields of some events.
+  /// Returns the encoded response fields of the events from index `from` up to index `to`.
   ///
-  /// @param to exclusive
+  /// @param to the index after the last event
   Bytes fields(int from, int to) {
     return Bytes.of(fields.array(), offsets[from], offsets[to] - offsets[from]);
   }

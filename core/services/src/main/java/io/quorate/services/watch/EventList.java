@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Events in order, of which the last revision may have millions. So the last ones are *packed*:
-/// they are parts of [EventChunk]s. The loop only has to copy them into the response.
+/// An ordered list of watch events, whose last revision may have millions of events. For that
+/// reason the last events are *packed*: they are stored in encoded form in [EventChunk]s, so the
+/// loop only has to copy them into the response.
 public final class EventList extends AbstractList<Event> {
   /// The tag of the field `events` in a `WatchResponse`.
   public static final int EVENTS_TAG = 11 << 3 | 2;
 
-  /// Maximum overhead of a field: a tag and a length.
+  /// The maximum overhead of encoding an event as a protobuf field: a tag and a length.
   public static final int FIELD_BYTES = 6;
 
   /// Consecutive events of a chunk.
@@ -42,16 +43,18 @@ public final class EventList extends AbstractList<Event> {
   private int packed;
   private long packedBytes;
 
-  /// @param unpacked the first events
+  /// Creates a list that has no packed events yet.
+  ///
+  /// @param unpacked the events that precede the packed ones
   /// @param revision the revision of all packed events
   EventList(List<Event> unpacked, long revision) {
     this.unpacked = unpacked;
     this.revision = revision;
   }
 
-  /// Adds the last event of a chunk.
+  /// Appends the last event of a chunk to this list.
   ///
-  /// @return whether that took another reference to the chunk
+  /// @return whether the list has taken another reference to the chunk for that
   boolean addLastOf(EventChunk chunk) {
     int number = chunk.size() - 1;
     boolean isNew =
@@ -74,12 +77,13 @@ public final class EventList extends AbstractList<Event> {
     return packedBytes;
   }
 
-  /// The first events.
+  /// Returns the events at the start of the list, which are not packed.
   public List<Event> unpacked() {
     return unpacked;
   }
 
-  /// The other events, as fields of a response. A chunk has up to 64 KiB, or a single event.
+  /// Returns the packed events, which follow the [#unpacked] ones, as chunks of encoded response
+  /// fields. A chunk has up to 64 KiB, or a single event.
   public List<Bytes> chunks() {
     return runs.stream().map(run -> run.chunk.fields(run.from, run.to)).toList();
   }

@@ -4,7 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.store.etcd.watch.Event;
 import org.jspecify.annotations.Nullable;
 
-/// Packs the events of one revision: each once, however many lists get it.
+/// Packs the watch events of one revision into [EventChunk]s. Each event is stored once, however
+/// many watchers' [EventList]s get it.
 final class EventPacker {
   /// Estimated heap use of a list's reference to a chunk.
   private static final int REFERENCE_BYTES = 32;
@@ -22,7 +23,8 @@ final class EventPacker {
     private @Nullable EventChunk chunk;
     private long change = -1;
 
-    /// A chunk that ends with the event of this change.
+    /// Returns a chunk that ends with the event of the given change. The event is appended first,
+    /// unless the current chunk already ends with it.
     EventChunk endingWith(long number, Bytes encoded) {
       if (chunk != null && change == number) {
         return chunk;
@@ -35,7 +37,7 @@ final class EventPacker {
     }
   }
 
-  /// Adds an event to a list.
+  /// Adds an event to a watcher's list, in packed form.
   ///
   /// @param change the number of the change. All lists get one change before any list gets the next
   void pack(long change, Event event, boolean previousToo, EventList list) {
@@ -55,12 +57,12 @@ final class EventPacker {
     }
   }
 
-  /// The memory that all lists take together.
+  /// The memory that the packed events of all [EventList]s take together.
   long bytes() {
     return bytes;
   }
 
-  /// The number of lists.
+  /// The number of [EventList]s that have packed events.
   int lists() {
     return lists;
   }

@@ -25,6 +25,8 @@ final class HistoryKeeper {
   /// For how many compactions history is held at a time.
   static final int MAX_HOLDS = 100;
 
+  /// The history that is held from before one compaction.
+  ///
   /// @param since the value of `seconds` at the compaction
   private record Hold(HeldHistory history, long since, HeldStates.Hold space) {
     void release() {
@@ -52,27 +54,28 @@ final class HistoryKeeper {
     this.timers = timers;
   }
 
-  /// A synced watcher has fallen behind.
+  /// Starts keeping history for a synced watcher that has fallen behind.
   void add(Watcher watcher) {
     behind.put(watcher, 0);
     tickLater();
   }
 
-  /// A watcher is synced or closed.
+  /// Stops keeping history for a watcher, because it is synced again or closed.
   void remove(Watcher watcher) {
     if (behind.remove(watcher) != null && behind.isEmpty()) {
       releaseUnneeded();
     }
   }
 
-  /// Forgets all watchers.
+  /// Forgets all watchers, and releases the history that was held for them.
   void clear() {
     behind.clear();
     releaseUnneeded();
   }
 
-  /// Holds the history if a watcher that is behind needs it. That includes a watcher at the
-  /// compacted revision itself, which would lose its previous values.
+  /// Holds the history that a coming compaction would remove, if a watcher that is behind needs it.
+  /// That includes a watcher at the compacted revision itself, which would lose its previous
+  /// values.
   void beforeCompaction(long revision) {
     boolean isHeld = !holds.isEmpty() && revision <= holds.getLast().history.newest();
     var history = isHeld || revision < lowestNeeded() ? null : store.reads().holdHistory();
@@ -96,7 +99,8 @@ final class HistoryKeeper {
     releaseUnneeded();
   }
 
-  /// The history from which a watcher continues; null if that is the store's present one.
+  /// Returns the held history from which a watcher continues; null if the watcher reads the store's
+  /// present history.
   @Nullable HeldHistory historyOf(Watcher watcher) {
     if (watcher.next > store.compacted() || !behind.containsKey(watcher)) {
       return null;

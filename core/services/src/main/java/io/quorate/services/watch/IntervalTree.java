@@ -31,6 +31,8 @@ final class IntervalTree<V> {
 
   private @Nullable Node<V> root;
 
+  /// Adds a value for a range of keys.
+  ///
   /// @param to the end of the range, exclusive; null if unbounded
   void add(Bytes from, @Nullable Bytes to, V value) {
     root = add(root, from, to, value);
@@ -45,7 +47,7 @@ final class IntervalTree<V> {
     return root == null;
   }
 
-  /// Passes on the values of all ranges that contain a key.
+  /// Passes the values of all ranges that contain a key to `found`.
   void forEach(Bytes key, Consumer<? super V> found) {
     forEach(root, key, found);
   }

@@ -1,15 +1,17 @@
 package io.quorate.services.watch;
 
-/// What a replay may spend on one revision. The lanes run beside each other, so a replay waits only
-/// for the replays of its own kind.
+/// The cost class of a replay of watch events, which limits the changes and the memory that the
+/// replay may spend on one revision. The lanes run beside each other, so a replay waits only for
+/// the replays of its own lane.
 ///
-/// The cost is not known in advance. So a watcher begins in the first lane, moves on at a revision
-/// that needs more, and returns afterwards.
+/// The cost of a revision is not known in advance. So a watcher begins in the first lane, moves to
+/// a more expensive lane at a revision that needs more, and returns afterwards.
 enum Lane {
-  /// Few changes, and little memory.
+  /// The lane for revisions that have few changes, and whose events need little memory.
   SHORT,
-  /// Any number of changes, and little memory.
+  /// The lane for revisions that have any number of changes, but whose events need little memory.
   LONG,
-  /// Any number of changes, and the memory of a response.
+  /// The lane for revisions that have any number of changes, and whose events may need as much
+  /// memory as a whole response.
   LARGE
 }

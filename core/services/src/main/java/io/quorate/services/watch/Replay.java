@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the missed events of several watchers in one pass over the history.
 ///
-/// Both a pass and the batch of each watcher are bounded. Batches contain whole revisions. Runs on
-/// the reader.
+/// Both a pass and the batch of each watcher are bounded. Batches contain whole revisions. The pass
+/// runs on the reader thread.
 ///
 /// A revision may have millions of events. It is read in steps, and its events are packed once for
 /// all watchers. Watchers for whose events there is no room are left to later passes.
@@ -21,23 +21,24 @@ final class Replay implements HeldHistory.Walk {
   /// A batch is full when its events have this size. The last revision may exceed it.
   private static final long MAX_BATCH_BYTES = 256 << 10;
 
-  /// The same limit for all batches of a pass.
+  /// The limit on the total size of the events in all batches of one pass over the history.
   private static final long MAX_TOTAL_BYTES = 4 << 20;
 
   /// Once a watcher has got previous values of this size, its further events of that revision have
   /// none.
   private static final long MAX_PREVIOUS_BYTES = 16 << 20;
 
-  /// Maximum number of changes in a pass.
+  /// The maximum number of changes that one pass over the history looks at.
   private static final int MAX_CHANGES = 100_000;
 
   /// The maximum number of unpacked events of one revision. Further ones are packed.
   private static final int MAX_UNPACKED_EVENTS = 1_000;
 
-  /// A step ends after this many changes of one revision. [Lane#SHORT] has no further step.
+  /// The number of changes of one revision after which one step of reading the history ends. A
+  /// replay in [Lane#SHORT] gets no further step.
   private static final int STEP_CHANGES = 2_000;
 
-  /// The room for the packed events of one revision, except in [Lane#LARGE].
+  /// The memory limit for the packed events of one revision, in all lanes except [Lane#LARGE].
   private static final long SMALL_PACKED_BYTES = 1 << 20;
 
   /// The events for one watcher.
@@ -55,13 +56,14 @@ final class Replay implements HeldHistory.Walk {
 
     private final List<Event> events = new ArrayList<>();
 
-    /// These events and the packed ones; null if none is packed.
+    /// The list that joins the batch's unpacked events and its packed ones; null if no event is
+    /// packed.
     private @Nullable EventList packed;
 
-    /// The number of events before the last revision.
+    /// The number of events in the batch that precede its last revision.
     private int earlierEvents;
 
-    /// Whether the last revision was dropped for lack of room or time.
+    /// Whether the events of the batch's last revision were dropped for lack of memory or time.
     private boolean isCut;
 
     private int revisions;
@@ -88,7 +90,8 @@ final class Replay implements HeldHistory.Walk {
           && (revision > lastRevision || previousBytes < MAX_PREVIOUS_BYTES);
     }
 
-    /// Prepares for an event of a revision.
+    /// Prepares the batch for an event of the given revision, and starts counting that revision if
+    /// it is new.
     private void enter(long revision) {
       if (revision > lastRevision) {
         lastRevision = revision;
@@ -108,12 +111,12 @@ final class Replay implements HeldHistory.Walk {
       lane = needed;
     }
 
-    /// The total size of the events.
+    /// The total size of the events in the batch.
     long bytes() {
       return bytes;
     }
 
-    /// All events, in order.
+    /// Returns all events of the batch, packed or not, in order.
     List<Event> events() {
       return packed == null ? events : packed;
     }
@@ -142,6 +145,8 @@ final class Replay implements HeldHistory.Walk {
   /// counts once.
   private long made;
 
+  /// Creates one pass over the history for several watchers.
+  ///
   /// @param watchers unsynced watchers, at least one
   /// @param maxPackedBytes the limit for the packed events of one revision
   Replay(List<Watcher> watchers, Lane lane, long maxPackedBytes) {
@@ -170,7 +175,7 @@ final class Replay implements HeldHistory.Walk {
     return batches;
   }
 
-  /// The compacted revision.
+  /// The compacted revision of the history that this pass has read.
   long compacted() {
     return compacted;
   }
@@ -312,7 +317,8 @@ final class Replay implements HeldHistory.Walk {
       return alone;
     }
 
-    /// The event for a batch.
+    /// Returns the event of this change for a watcher's batch, and counts its size once, however
+    /// many batches take it.
     Event take(boolean previousToo) {
       var event = event(previousToo);
       made += Math.max(0, event.size() - counted);

@@ -9,7 +9,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The unsynced watchers of a group that wait for one lane. It has one replay at a time.
+/// The unsynced watchers of a group that wait for a replay in one [Lane]. The queue runs one replay
+/// at a time.
 final class ReplayQueue {
   /// Maximum number of watchers in one replay (etcd-129).
   private static final int MAX_WATCHERS_PER_REPLAY = 512;
@@ -30,6 +31,8 @@ final class ReplayQueue {
 
   private boolean isBusy;
 
+  /// Creates the queue of one lane.
+  ///
   /// @param begin starts a replay, and calls [#end] afterwards
   ReplayQueue(Lane lane, ReplayTurns turns, Consumer<ReplayQueue> begin) {
     this.lane = lane;
@@ -50,7 +53,8 @@ final class ReplayQueue {
     kept.remove(watcher);
   }
 
-  /// Asks for a turn if a watcher waits.
+  /// Begins a replay as soon as the lane is free, if a watcher waits and no replay of this queue is
+  /// under way.
   void beginIfDue() {
     if (!isBusy && hasReadyWatcher()) {
       isBusy = true;
@@ -67,7 +71,8 @@ final class ReplayQueue {
     return !waiting.isEmpty();
   }
 
-  /// Removes the first watcher, and those that can share its replay. Empty if none waits.
+  /// Removes and returns the first waiting watcher, together with the watchers that can share its
+  /// replay. Returns an empty list if no watcher waits.
   ///
   /// @param haveSameHistory whether two watchers read the same state of the store
   List<Watcher> take(BiPredicate<Watcher, Watcher> haveSameHistory) {
@@ -98,7 +103,7 @@ final class ReplayQueue {
     return kept.remove(watcher);
   }
 
-  /// The replay has ended.
+  /// Records that the replay has ended, and frees the lane for the next one.
   void end() {
     isBusy = false;
     if (!kept.isEmpty()) {

@@ -3,8 +3,8 @@ package io.quorate.services.watch;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the groups of a node take turns in the lanes whose replays have many steps. So the memory
-/// of these replays does not grow with the number of groups.
+/// Lets the groups of a node take turns in the [Lane]s whose replays of watch events have many
+/// steps. So the memory of these replays does not grow with the number of groups.
 public final class ReplayTurns {
   /// How long the result of a replay may wait for clients that are not ready.
   private static final long KEEP_NANOS = 60 * Timers.SECOND;
@@ -21,10 +21,10 @@ public final class ReplayTurns {
     return timers;
   }
 
-  /// The turn for a lane of a group.
+  /// Returns the [Turn] that a group must hold to run a replay in the given lane.
   Turn of(Lane lane) {
     return switch (lane) {
-      case SHORT -> new Turn(); // the reader runs one step at a time anyway
+      case SHORT -> new Turn(); // not shared, because the reader runs one step at a time anyway
       case LONG -> ofLong;
       case LARGE -> ofLarge;
     };
@@ -37,9 +37,11 @@ public final class ReplayTurns {
     private boolean isPassing;
     private long number;
 
-    /// Frees what the last replay has left.
+    /// The action that frees the result which the last replay has kept in memory.
     private @Nullable Runnable eviction;
 
+    /// Asks for the right to run a replay.
+    ///
     /// @param start runs when it is the caller's turn, perhaps at once
     void take(Runnable start) {
       waiting.add(start);
@@ -65,8 +67,8 @@ public final class ReplayTurns {
       pass();
     }
 
-    /// Passes the turn on. This is a loop instead of a recursion, because a group may return its
-    /// turn at once.
+    /// Gives the right to run a replay to the next waiting group. This is a loop instead of a
+    /// recursion, because a group may return its turn at once.
     private void pass() {
       if (isPassing) {
         return;

@@ -22,16 +22,17 @@ import java.util.function.Predicate;
 
 /// Sends each change to the watchers of its key, exactly once and in order.
 ///
-/// A *synced* watcher gets the changes of a turn at the end of that turn, or together with later
-/// ones if its client has to wait at the gate. A watcher that starts at an old revision, or whose
-/// client does not keep up, is *unsynced*: only its next revision is stored, and the missed events
-/// are replayed from the history as fast as the client reads. During a short replay, new changes
-/// are recorded, so that the watcher can become synced without a gap.
+/// A *synced* watcher gets the changes of a turn of the node loop at the end of that turn, or
+/// together with later ones if its client has to wait at the gate. A watcher that starts at an old
+/// revision, or whose client does not keep up, is *unsynced*: only its next revision is stored, and
+/// the missed events are replayed from the history as fast as the client reads. During a short
+/// replay, new changes are recorded, so that the watcher can become synced without a gap.
 ///
-/// Belongs to the node's loop.
+/// A hub is used only on the node's loop.
 public final class WatchHub {
-  /// A write that changes more keys is not sent directly: its watchers read it from the history.
-  /// The same applies to a write with more than [#MAX_PENDING_BYTES].
+  /// The maximum number of keys that a write may change for its events to be sent directly. The
+  /// watchers of a larger write read it from the history. The same applies to a write with more
+  /// than [#MAX_PENDING_BYTES].
   private static final int MAX_KEYS_PER_WRITE = 1_000;
 
   /// Maximum size of the changes that wait for the end of the turn, and of those recorded during a
@@ -44,13 +45,13 @@ public final class WatchHub {
   /// The heap use of a watcher's reference to an event. The watchers of a change share one event.
   private static final int REFERENCE_BYTES = 8;
 
-  /// The lowest limit for the events of one revision. It leaves room for the keys beside all
-  /// previous values of a revision. A heap of 128 MiB holds these events three times: packed, as a
-  /// response, and in an earlier response that is not read yet.
+  /// The lowest value of the size limit for a watcher's events of one revision. It leaves room for
+  /// the keys beside all previous values of a revision. A heap of 128 MiB holds these events three
+  /// times: packed, as a response, and in an earlier response that is not read yet.
   private static final long MIN_REVISION_BYTES = 24 << 20;
 
-  /// If a write gives all its watchers together more events than this, they also read it from the
-  /// history.
+  /// The maximum number of events that one write may give all its watchers together for them to be
+  /// sent directly. Beyond it, the watchers read the write from the history.
   private static final int MAX_EVENTS_PER_WRITE = 200_000;
 
   private final KeyView store;
@@ -74,7 +75,8 @@ public final class WatchHub {
   /// Number of watchers that request previous values.
   private int withPrevious;
 
-  /// Events up to this revision were sent to all synced watchers, or wait for the end of the turn.
+  /// The revision up to which all events were sent to the synced watchers, or wait for the end of
+  /// the loop's turn.
   private long complete;
 
   private long pendingBytes;
@@ -84,13 +86,18 @@ public final class WatchHub {
   private int unsynced;
   private long sentEvents;
 
+  /// Creates the hub for the watchers of one store.
+  ///
   /// @param store the store to observe
-  /// @param turns shared by all hubs of the node
+  /// @param turns limits the expensive replays; shared by all hubs of the node
   public WatchHub(KeyView store, ReplayTurns turns) {
     this(store, turns, Math.max(MIN_REVISION_BYTES, store.reads().responseBytes()));
   }
 
-  /// @param maxRevisionBytes a watch ends at a revision with more bytes of events for it
+  /// Creates a hub with an explicit limit on the events of one revision.
+  ///
+  /// @param maxRevisionBytes a watch ends at a revision whose events for that watcher exceed this
+  ///   size
   WatchHub(KeyView store, ReplayTurns turns, long maxRevisionBytes) {
     this.maxRevisionBytes = maxRevisionBytes;
     this.store = store;
@@ -144,7 +151,7 @@ public final class WatchHub {
     watcher.state = Watcher.State.CLOSED;
   }
 
-  /// Sends all pending events. Afterwards, synced watchers are complete up to [#revision()].
+  /// Sends all pending events. Afterwards, synced watchers have got all events up to [#revision()].
   public void flush() {
     if (!all.isEmpty()) {
       whileWatched.run();
@@ -157,8 +164,9 @@ public final class WatchHub {
     replay();
   }
 
-  /// Sends pending events as far as it is the turn of their clients, and the others later. So a
-  /// write with many watchers does not hold up other callers.
+  /// Sends the pending events of those watchers whose clients have their turn at the gate, and
+  /// sends the remaining events later. So a write with many watchers does not hold up other
+  /// callers.
   public void flushInTurns() {
     if (!all.isEmpty()) {
       whileWatched.run();
@@ -213,7 +221,7 @@ public final class WatchHub {
     }
   }
 
-  /// A sink is ready again.
+  /// Resumes the given watchers, because their sink is ready for events again.
   public void onReady(Iterable<Watcher> itsWatchers) {
     flushPending();
     for (var watcher : itsWatchers) {
@@ -229,19 +237,20 @@ public final class WatchHub {
     replay();
   }
 
-  /// The revision up to which synced watchers are complete after [#flush()].
+  /// The revision up to which synced watchers have got all events after [#flush()].
   public long revision() {
     return complete;
   }
 
-  /// Whether a watcher is complete up to [#revision()] and does not start after it.
+  /// Whether a watcher has got all events up to [#revision()], and does not start after that
+  /// revision.
   public boolean isSynced(Watcher watcher) {
     return watcher.state == Watcher.State.SYNCED
         && watcher.next <= complete + 1
         && watcher.from() <= complete;
   }
 
-  // For metrics
+  // The methods below supply figures for the metrics.
 
   public int watchers() {
     return all.size();
@@ -257,7 +266,7 @@ public final class WatchHub {
     return sentEvents;
   }
 
-  // Writes
+  // The code below turns the store's writes into events for the synced watchers.
 
   private final class Observer implements WriteObserver {
     @Override
@@ -320,7 +329,7 @@ public final class WatchHub {
 
     @Override
     public void beforeCompaction(long revision) {
-      flushPending(); // shows which watchers fall behind
+      flushPending(); // flushing first shows which watchers fall behind
       keeper.beforeCompaction(revision);
     }
 
@@ -363,7 +372,7 @@ public final class WatchHub {
     watcher.sink().onEvents(watcher, events, revision);
   }
 
-  // Unsynced watchers
+  // The methods below let unsynced watchers catch up by replaying the history.
 
   /// Records that the changes from a revision on are neither sent directly nor added to the
   /// recording. The watchers that these changes may concern read them from the history instead.
@@ -451,7 +460,7 @@ public final class WatchHub {
     for (var part : round.batches()) {
       var watcher = part.watcher;
       if (watcher.state != Watcher.State.REPLAYING) {
-        continue; // closed meanwhile
+        continue; // the watcher was closed meanwhile
       }
       watcher.state = Watcher.State.UNSYNCED;
       if (isComplete) {
@@ -496,7 +505,7 @@ public final class WatchHub {
       send(watcher, events, complete);
     }
     if (watcher.state != Watcher.State.UNSYNCED) {
-      return; // the sink closed it
+      return; // the sink closed the watcher
     } else if (part.isTooLarge) {
       close(watcher);
       watcher.sink().onTooManyEvents(watcher, part.next);
@@ -516,7 +525,7 @@ public final class WatchHub {
       }
     }
     if (watcher.state != Watcher.State.UNSYNCED) {
-      return; // the sink closed it
+      return; // the sink closed the watcher
     } else if (watcher.next > complete) {
       sync(watcher);
     } else {
@@ -524,7 +533,8 @@ public final class WatchHub {
     }
   }
 
-  /// The changes that are applied during a replay in [Lane#SHORT].
+  /// Records the changes that are applied during a replay in [Lane#SHORT], so that the replayed
+  /// watchers can become synced without a gap.
   private final class Recording {
     private record Recorded(Bytes key, Event event) {}
 
@@ -565,7 +575,8 @@ public final class WatchHub {
       }
     }
 
-    /// Drops all changes up to the current revision.
+    /// Drops all recorded changes up to the current revision. The recording is complete again from
+    /// the next revision on.
     void miss() {
       clear();
       from = complete + 1;

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// Watches a key or a range of keys from a revision on. Gets each change once and in order.
 public final class Watcher {
-  /// The changes of interest.
+  /// Selects the changes that a watcher gets.
   ///
   /// @param puts whether puts are included
   /// @param deletes whether deletes are included
@@ -15,16 +15,16 @@ public final class Watcher {
   public record Filter(KeyRange keys, boolean puts, boolean deletes, boolean withPrevious) {}
 
   enum State {
-    /// Gets each change in the turn in which it is applied.
+    /// The watcher gets each change in the turn of the node loop in which the change is applied.
     SYNCED,
-    /// Waits for a replay of missed events.
+    /// The watcher waits for a replay of the events that it has missed.
     UNSYNCED,
-    /// Its missed events are being read.
+    /// The events that the watcher has missed are being read from the history.
     REPLAYING,
     CLOSED
   }
 
-  /// Estimated heap use, without the keys.
+  /// The estimated heap use of a watcher, without its keys.
   private static final int OVERHEAD_BYTES = 300;
 
   private final Filter filter;
@@ -39,18 +39,21 @@ public final class Watcher {
   /// [WatchHub#complete] applies as well.
   long next;
 
-  /// The last revision that it must read from the history; 0 if there is none.
+  /// The last revision that this watcher must read from the history; 0 if there is none.
   long readsBack;
 
-  /// The lane of its next replay.
+  /// The [Lane] of this watcher's next replay.
   Lane lane = Lane.SHORT;
 
-  /// The events that it gets at the end of the turn.
+  /// The events that this watcher gets at the end of the node loop's turn.
   private List<Event> pending = new ArrayList<>();
 
   private long pendingBytes;
 
-  /// @param from the requested first revision; 0: `next`
+  /// Creates an unsynced watcher.
+  ///
+  /// @param from the requested first revision; 0 if none was requested, so that the watcher starts
+  ///   at `next`
   Watcher(Filter filter, long from, long next, EventSink sink) {
     this.filter = filter;
     this.from = from;
@@ -62,7 +65,7 @@ public final class Watcher {
     return filter;
   }
 
-  /// Estimated heap use.
+  /// Returns the estimated heap use of this watcher, including its keys.
   public long bytes() {
     var keys = filter.keys();
     return (long) OVERHEAD_BYTES
@@ -82,6 +85,8 @@ public final class Watcher {
     return event.isDelete() ? filter.deletes : filter.puts;
   }
 
+  /// Adds an event to those that wait to be sent to this watcher.
+  ///
   /// @return whether the event is the first pending one
   boolean add(Event event) {
     pendingBytes += event.size();

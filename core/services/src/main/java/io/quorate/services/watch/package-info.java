@@ -13,7 +13,7 @@
 ///   values exceed 4 MiB, or if its watchers get more than 200,000 events. These would block the
 ///   loop.
 /// - Replays run in three [Lane]s beside each other, and read a large revision in steps. So a short
-///   one never waits for a long one. [EventPacker] keeps each event once for all watchers, and
+///   replay never waits for a long one. [EventPacker] keeps each event once for all watchers, and
 ///   [ReplayTurns] allows a node one replay in each of the two expensive lanes.
 /// - A watcher gets 16 MiB of previous values for one write. Its remaining events have none, as
 ///   after a compaction.

@@ -26,7 +26,8 @@ final class ChildLists {
 
   private static final int MAX_CHANGE_BYTES = MAX_BYTES / 8;
 
-  /// A list is dropped if it gets this many changes and no read.
+  /// The limit on the changes that are collected for a cached list. A list is dropped if it gets
+  /// this many changes without being read.
   private static final int MAX_CHANGES = 256;
 
   /// The estimated heap use of a list, or of a changed name, without its bytes.
@@ -34,8 +35,8 @@ final class ChildLists {
 
   /// What is known about the children of one parent.
   private static final class Known {
-    /// Null until a scan has ended. Changes are collected meanwhile, because the scan may miss
-    /// them.
+    /// The cached list of children; null until a scan of the children has ended. Changes are
+    /// collected meanwhile, because the scan may miss them.
     @Nullable ChildList list;
 
     final ArrayDeque<TreeChange.Children> changes = new ArrayDeque<>(1);
@@ -54,7 +55,7 @@ final class ChildLists {
       long pzxid = old.pzxid();
       for (var change : changes) {
         if (change.pzxid() <= old.pzxid()) {
-          continue; // the scan has seen it
+          continue; // the scan has already seen this change
         } else if (change.pzxidBefore() != pzxid) {
           list = null;
           return;
@@ -68,12 +69,13 @@ final class ChildLists {
     }
   }
 
-  /// By the path of their parent, the least recently used first.
+  /// The cached lists of children, by the path of their parent, the least recently used first.
   private final LinkedHashMap<Bytes, Known> lists = new LinkedHashMap<>(16, 0.75f, true);
 
   private long bytes;
 
-  /// The known lists that the requests ask for. A worker may read the result.
+  /// Returns the cached lists of children that the given requests ask for, by the path of the
+  /// parent. A worker thread may read the result.
   Map<Bytes, ChildList> askedFor(List<Packet> packets) {
     var found = new TreeMap<Bytes, ChildList>();
     for (var packet : packets) {

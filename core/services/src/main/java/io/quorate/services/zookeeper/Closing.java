@@ -40,7 +40,8 @@ final class Closing {
   static final RpcError TOO_MANY_IDENTITIES =
       of(Code.UNAUTHENTICATED, "the client's identities are too long");
 
-  /// This reason is not logged, because the listener has already logged the cause.
+  /// The reason for closing the connection of a client that has not authenticated. It is not
+  /// logged, because the listener has already logged the cause.
   static final RpcError REFUSED = of(Code.CANCELLED, "the client has not authenticated");
 
   static final RpcError UNSUPPORTED =

@@ -15,6 +15,8 @@ final class Commands {
   private final Caller caller;
   private final Consumer<RpcError> close;
 
+  /// Creates the proposer for the commands of one connection.
+  ///
   /// @param close closes the connection
   Commands(ServedGroup served, Caller caller, Consumer<RpcError> close) {
     this.served = served;
@@ -28,7 +30,8 @@ final class Commands {
     return Callback.of(then, why -> close.accept(RpcError.of(why)));
   }
 
-  /// Proposes the command again if users or roles have changed, and the caller still has its right.
+  /// Proposes a command of the connection. If the command is refused because users or roles have
+  /// changed, it is proposed again, provided that the caller still has its right.
   void propose(TreeCommand command, Callback<Outcome> call) {
     served.propose(
         caller,

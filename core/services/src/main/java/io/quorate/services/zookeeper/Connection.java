@@ -42,11 +42,12 @@ import org.jspecify.annotations.Nullable;
 /// writes' command. Only one command is in flight, because two commands could be in different
 /// batches, and batches can be reordered.
 final class Connection implements StreamRpc.Requests, Watches.Client {
-  /// What a write counts for the quota, without its bytes.
+  /// The fixed number of bytes that each write counts toward the quota, in addition to its own
+  /// size.
   private static final int WRITE_COST = 256;
 
-  /// A reply may have the maximum size of a response divided by this number, because it is copied
-  /// while it grows.
+  /// The divisor that limits the size of a reply. A reply may have only the maximum size of a
+  /// response divided by this number, because the reply is copied while it grows.
   private static final int REPLY_PART = 4;
 
   /// How long a write waits if requests have arrived before the reply to a reconnect was sent. The
@@ -80,10 +81,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// The id of the session; 0 before the first frame.
   private long session;
 
-  /// Null until the command of the handshake is applied.
+  /// Renews the lease of the session; null until the command of the handshake is applied.
   private @Nullable Renewals renewals;
 
-  /// The number of this connection in its session, and the highest that the replica has applied.
+  /// The number of this connection in its session, and the highest connection number of that
+  /// session that the replica has applied.
   private long number;
 
   private long newestNumber;
@@ -92,12 +94,12 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private long timeoutNanos;
 
   /// The zxid of the last read or write. Other replies repeat it, because a client that has seen a
-  /// higher one would miss events when it sets its watches again.
+  /// higher zxid would miss events when it sets its watches again.
   private long lastZxid;
 
-  /// Whether the reply to the handshake is still in the outbox. No step begins before that reply is
-  /// sent, because a step may close the connection, and the client would then never learn of its
-  /// session.
+  /// Whether the reply to the handshake is still in the outbox. No request is processed before that
+  /// reply is sent, because a request may close the connection, and the client would then never
+  /// learn of its session.
   private boolean isAccepting;
 
   private long writesWaitUntil = Long.MIN_VALUE;
@@ -121,7 +123,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private boolean hasAsked;
   private boolean isEndingSession;
 
-  /// Workers read it, to stop the reads of a closed connection.
+  /// Whether the connection is closed. Worker threads read this field, to stop the reads of a
+  /// closed connection.
   private volatile boolean isClosed;
 
   Connection(TreeService tree, Rpc.Metadata metadata, StreamRpc.Responses responses) {
@@ -140,7 +143,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     askForMore();
   }
 
-  // Requests
+  // The methods below take the client's requests, and decide when to process them.
 
   @Override
   public void onRequest(Bytes message) {
@@ -183,7 +186,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  /// Begins the steps that may begin, and sends what may be sent.
+  /// Processes as many waiting requests as may begin now, and sends the frames that may be sent.
   void advance() {
     if (isAdvancing || isClosed) {
       return;
@@ -202,8 +205,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     isAdvancing = false;
     if ((isAccepting || (!inbox.hasRoom() && !isStepping)) && responses.isReady()) {
-      // The steps wait until the session is renewed. Usually a ping causes the renewal, but no ping
-      // can arrive while the connection reads no requests.
+      // The session is renewed here, because the queued requests wait for a renewal. Usually a ping
+      // causes the renewal, but no ping can arrive while the connection reads no requests.
       renew();
     }
     askForMore();
@@ -259,7 +262,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  /// Bills the reads and writes of a step, each of them once.
+  /// Counts the reads and writes of a step against the tree's rate limit, each of them only once,
+  /// and returns whether the step may run now.
   private boolean isWithin(RateLimit limit, List<Packet> packets) {
     var first = packets.getFirst().operation();
     var unpaid = packets.subList(inbox.repeated(), packets.size());
@@ -314,7 +318,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     });
   }
 
-  // The session
+  // The methods below open, continue and close the client's session.
 
   private void connect(ConnectRequest request) {
     var handshake = new SessionHandshake(served, request);
@@ -362,14 +366,16 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void onAccepted() {
     isAccepting = false;
     isStepping = false;
-    // A pending login result counts as early requests, because requests may be waiting behind the
-    // login result of a certificate.
+    // Writes are delayed if requests have arrived before the reply to a reconnect. A pending login
+    // result counts as such a request, because requests may be waiting behind the login result of a
+    // certificate.
     if (!hasOpenedSession && (!inbox.isEmpty() || loginResult != null)) {
       writesWaitUntil = served.node().now() + EARLY_WRITE_NANOS;
     }
   }
 
-  /// The replica has applied a command that gives the session a connection with this number.
+  /// Called when the replica has applied a command that gives the session a connection with the
+  /// given number. Closes this connection if that one is newer.
   void onReconnection(long itsNumber) {
     newestNumber = itsNumber;
     if (number != 0 && itsNumber > number) {
@@ -387,7 +393,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  /// @param lastFrame takes the revision at which the session has ended
+  /// Ends the client's session, sends a last frame, and ends the connection.
+  ///
+  /// @param lastFrame writes the last frame, given the revision at which the session has ended
   private void closeSession(BiConsumer<Long, WireWriter> lastFrame) {
     isEndingSession = true;
     watches.clear();
@@ -411,7 +419,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  // Steps
+  // The methods below execute one step of requests: writes, reads, or one other request.
 
   private void write(List<Packet> packets) {
     timer.start(packets, Phase.OTHER);
@@ -430,7 +438,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     var admitted =
         commands.orClose(outcome -> {
           if (outcome instanceof Outcome.Failed(var why) && why == Failure.NO_SPACE) {
-            propose(packets, false, written); // the deletes among them still work
+            // The deletes among the writes still work without space.
+            propose(packets, false, written);
           } else {
             written.onResult(outcome);
           }
@@ -577,7 +586,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     close(why);
   }
 
-  // Events
+  // The methods below send watch events to the client.
 
   @Override
   public void onEvent(TreeChange.Event event) {
@@ -595,7 +604,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  // The end
+  // The methods below end the connection.
 
   /// Sends the last frame of a client that has no session any more.
   private void finish(Consumer<WireWriter> frame) {

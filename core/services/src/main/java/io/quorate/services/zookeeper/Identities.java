@@ -10,13 +10,16 @@ import java.security.MessageDigest;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// Who a connection has proved to be. Each of its commands carries this list.
+/// The identities that a ZooKeeper connection has proved. Each of the connection's commands carries
+/// this list.
 final class Identities {
   private static final int MAX_BYTES = 4 << 10;
 
   private final Bytes superDigest;
   private Access access;
 
+  /// Creates the identities of a new connection, which has only its IP address so far.
+  ///
   /// @param address the client's IP address; empty if it is unknown
   Identities(String address, String superDigest) {
     this.superDigest = Bytes.utf8(superDigest);
@@ -55,6 +58,8 @@ final class Identities {
     return add(isSuper ? List.of(proved, Identity.SUPER) : List.of(proved));
   }
 
+  /// Adds identities that the connection has proved.
+  ///
   /// @return false if the connection has too many identities
   boolean add(List<Identity> proved) {
     var all = new LinkedHashSet<>(access.identities());

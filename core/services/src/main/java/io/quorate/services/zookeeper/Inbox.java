@@ -12,12 +12,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The requests of a connection that wait for their step. They stay encoded until then.
+/// The requests of a ZooKeeper connection that wait to be processed. They stay encoded until then.
 final class Inbox {
   private static final int STEP_REQUESTS = 256;
   private static final int STEP_BYTES = 256 << 10;
 
-  /// Above this size, the connection reads no further requests.
+  /// The size of the waiting requests above which the connection reads no further requests.
   private static final int ROOM_BYTES = 128 << 10;
 
   /// The estimated heap use of a request, without its bytes.
@@ -27,7 +27,7 @@ final class Inbox {
   private final Charge charge;
   private long bytes;
 
-  /// How many of the first frames were put back.
+  /// The number of frames at the front of the inbox that an earlier step has put back unanswered.
   private int putBack;
 
   private int repeated;
@@ -59,7 +59,8 @@ final class Inbox {
     return bytes < ROOM_BYTES;
   }
 
-  /// Takes the next step: consecutive writes, consecutive reads, or one other request.
+  /// Removes and returns the requests that are processed together as the next step: consecutive
+  /// writes, consecutive reads, or one other request.
   ///
   /// @param rates the rate limits of the tree. A step uses only a small part of them, so that other
   ///   clients do not wait long
@@ -86,7 +87,8 @@ final class Inbox {
       }
       step.add(next);
     }
-    step.subList(length, step.size()).clear(); // reads after the last write need no log
+    // Reads after the last write need not go through the log.
+    step.subList(length, step.size()).clear();
     step.forEach(_ -> count(-(REQUEST_OVERHEAD + frames.removeFirst().length())));
     repeated = Math.min(putBack, step.size());
     putBack -= repeated;
@@ -107,7 +109,7 @@ final class Inbox {
         || (first instanceof Operation.Read && next instanceof Operation.Read);
   }
 
-  /// Puts the unanswered requests at the end of a step back at the front of the inbox.
+  /// Returns requests that a step has left unanswered to the front of the inbox.
   void putBack(List<Packet> packets) {
     putBack += packets.size();
     for (var packet : packets.reversed()) {

@@ -32,6 +32,8 @@ final class LargeZnodes {
 
   private int lines;
 
+  /// Creates the list of a tree's unreadable znodes.
+  ///
   /// @param clientBytes the largest reply that clients take
   LargeZnodes(ServedGroup served, int clientBytes) {
     this.served = served;
@@ -50,6 +52,8 @@ final class LargeZnodes {
     }
   }
 
+  /// Records and logs a znode whose reply is too large for clients or for this node.
+  ///
   /// @param maxReplyBytes the largest reply that this node sends
   void add(TreeRead.LargeReply reply, long maxReplyBytes) {
     if (reply.bytes() <= Math.min(clientBytes, maxReplyBytes)

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The frames that a connection has not sent yet. They count as unread responses.
 ///
-/// While the account of the connection has no room, its steps are small, and large replies wait.
-/// Its pings are still answered, so its session does not expire.
+/// While the account of the connection has no room, the connection processes few requests at a
+/// time, and large replies wait. Its pings are still answered, so its session does not expire.
 final class Outbox {
-  /// Above this size, the connection begins no further step.
+  /// The size of the unsent frames above which the connection processes no further requests.
   private static final int BUDGET_BYTES = 256 << 10;
 
   private static final int TIGHT_BUDGET_BYTES = 16 << 10;
@@ -63,8 +63,8 @@ final class Outbox {
     return charge.hasRoom(BUDGET_BYTES) ? BUDGET_BYTES : TIGHT_BUDGET_BYTES;
   }
 
-  /// Whether the replies of a step may be queued for the client: they are small, or the account has
-  /// room for them.
+  /// Whether the replies to a run of requests may be queued for the client: they are small, or the
+  /// account has room for them.
   boolean admits(Bytes replies) {
     return replies.length() <= Prices.SMALL_RESPONSE_BYTES || charge.hasRoom(replies.length());
   }
@@ -92,7 +92,7 @@ final class Outbox {
 
   /// Adds a frame that does not wait for room: an event, or the reply to a ping.
   ///
-  /// @return false if there are too many of them
+  /// @return false if too many such frames wait for the client
   boolean addAtOnce(Consumer<WireWriter> frame) {
     int before = length();
     frame.accept(writer());

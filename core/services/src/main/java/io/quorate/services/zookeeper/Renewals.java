@@ -20,9 +20,10 @@ final class Renewals {
   private static final long MILLISECOND = 1_000_000;
   private static final long INTERVAL_NANOS = 1_000 * MILLISECOND;
 
-  /// The time that is added to T/3 for the window in which the node may send. An idle client pings
-  /// T/3 after its last request. The last renewal may be one renewal interval older than that
-  /// request, and half a second remains for the ping's transit.
+  /// The time that is added to a third of the session timeout (T/3) to get the window after a
+  /// renewal in which the node may send. An idle client pings T/3 after its last request. The last
+  /// renewal may be one renewal interval older than that request, and half a second remains for the
+  /// ping's transit.
   private static final long GRACE_NANOS = 1_500 * MILLISECOND;
 
   private final ServedGroup served;
@@ -54,7 +55,7 @@ final class Renewals {
     this.confirmed = began;
   }
 
-  /// The grant of a lease counts as a renewal.
+  /// Records the grant of the session's lease, which counts as a confirmed renewal.
   ///
   /// @param proposedAt when the command was proposed
   void onGrant(long proposedAt) {

@@ -70,7 +70,7 @@ record RequestAudit(CallAudit log, Identities identities) {
     }
   }
 
-  /// For a request that the connection answers itself.
+  /// Reports a request that the connection answers itself to the audit log. Pings are left out.
   void onOther(Operation.Other request, ErrorCode result) {
     if (log.isOn() && !(request instanceof Operation.Ping)) {
       boolean isRead = !(request instanceof Operation.Authenticate);

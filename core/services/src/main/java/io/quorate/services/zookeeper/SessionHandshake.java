@@ -11,8 +11,8 @@ import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.TreeSession;
 import io.quorate.store.zookeeper.wire.ConnectRequest;
 
-/// Opens the session of a connection, or reconnects to it. Both are commands. So when the node
-/// answers, it has applied all that the client has seen at other nodes.
+/// Opens the session of a connection, or reconnects to it. Both go through the log as commands. So
+/// when the node answers, it has applied all that the client has seen at other nodes.
 ///
 /// A session keeps its password when its client reconnects.
 final class SessionHandshake {
@@ -35,8 +35,8 @@ final class SessionHandshake {
       var drawn = new byte[ConnectRequest.PASSWORD_BYTES];
       random.nextBytes(drawn);
       this.password = Bytes.of(drawn);
-      // The id is positive, because ZooKeeper's clients take some negative ephemeral owners for the
-      // marks of containers and TTLs.
+      // The session's id is positive, because ZooKeeper's clients interpret some negative ephemeral
+      // owners as the markers of containers and of znodes with a TTL.
       this.session = random.nextLong(1, Long.MAX_VALUE);
     } else {
       this.password = request.password();
@@ -69,7 +69,7 @@ final class SessionHandshake {
         : new TreeCommand.Reconnect(session, hash(password), hash(secret()));
   }
 
-  /// See [TreeCommand.Reconnect#secretHash].
+  /// Returns the secret part of the session's password. See [TreeCommand.Reconnect#secretHash].
   private Bytes secret() {
     boolean hasUsualLength = password.length() == ConnectRequest.PASSWORD_BYTES;
     return hasUsualLength ? password.slice(0, SECRET_BYTES) : password;

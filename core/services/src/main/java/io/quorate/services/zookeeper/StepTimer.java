@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Times and counts the reads and writes of a [Connection]. A step is timed as one call.
+/// Times and counts the reads and writes of a [Connection]. Requests that are processed together,
+/// as one step, are timed as one call.
 final class StepTimer {
   private final TreeService tree;
   private final Rpc.Metadata metadata;
@@ -55,8 +56,8 @@ final class StepTimer {
     packets = List.of();
   }
 
-  /// Counts the requests of a step, without their bytes. The authorizer counts the bytes of the
-  /// connection.
+  /// Adds the requests of the current step to the traffic counters, without their bytes. The
+  /// authorizer counts the bytes of the connection.
   private void count(int bytesOfEachReply) {
     meter.count(packets.size(), 0, 0, false);
     meter.time(tree.services().node().now() - beganAt);

@@ -11,8 +11,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The leader of a tree deletes the containers and the znodes with a TTL that are due. A sweep that
-/// fails is repeated after the next interval.
+/// Periodically deletes the container znodes and the znodes with a TTL that are due for deletion.
+/// Only the leader of a tree does this. A sweep that fails is repeated after the next interval.
 ///
 /// The node that takes a write sets its `mtime`, and its clock may be behind the leader's. So each
 /// replica also notes by its own clock when the revisions of the last hour have arrived.
@@ -65,7 +65,9 @@ final class Sweeper {
     return served.store().kind() == GroupKind.TREE && served.group().isLeader();
   }
 
-  /// @param path null after the last page
+  /// Deletes the due znodes page by page, beginning at a path.
+  ///
+  /// @param path where the next page begins; null after the last page
   private void sweepFrom(@Nullable Bytes path, GroupTasks.Done done) {
     if (path == null || !isNeeded()) {
       done.after(0);

@@ -79,7 +79,7 @@ public final class TreeService {
   /// The connections by session. A session has several while its client reconnects.
   private final Map<Long, List<Connection>> connections = new TreeMap<>();
 
-  /// The connections that have got events in this turn.
+  /// The connections that have got watch events in this turn of the node loop.
   private final Set<Connection> notified = new LinkedHashSet<>();
 
   private TreeService(
@@ -98,7 +98,8 @@ public final class TreeService {
     this.largeZnodes = new LargeZnodes(services, settings.clientBytes);
   }
 
-  /// Offers the method, and starts the tasks that the group needs once it is a tree.
+  /// Offers the streaming method for ZooKeeper's connections in a group, and starts the tasks that
+  /// the group needs once it is a tree.
   public static void addTo(
       ServedGroup services,
       SlowCalls slowCalls,
@@ -198,7 +199,8 @@ public final class TreeService {
     services.treeCounts().addConnections(-1);
   }
 
-  /// Makes a connection send its events once the current round has applied its entries.
+  /// Makes a connection send its events once the current round of the node loop has applied its
+  /// entries.
   void flushLater(Connection connection) {
     notified.add(connection);
   }
@@ -221,8 +223,8 @@ public final class TreeService {
         znodes.countAgain();
         childLists.clear();
         largeZnodes.clear();
-        // The connections are closed. Their clients then set their watches again, and so get the
-        // events that the installed snapshot has skipped.
+        // All connections are closed after a snapshot was installed. Their clients then set their
+        // watches again, and so get the events that the installed snapshot has skipped.
         connections.values().stream()
             .flatMap(List::stream)
             .toList()

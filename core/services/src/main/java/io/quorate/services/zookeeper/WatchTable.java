@@ -24,8 +24,9 @@ final class WatchTable {
 
   private static final int ACL_ENTRY_BYTES = 128;
 
-  /// A kept change. The list is linked forward only, so a change is garbage once all paused
-  /// connections have handled it.
+  /// A change that is kept for the connections whose events are paused, as an element of a linked
+  /// list. The list is linked forward only, so a change is garbage once all paused connections have
+  /// handled it.
   static final class Link {
     private final TreeChange.@Nullable Event event;
 
@@ -84,7 +85,9 @@ final class WatchTable {
     counts.addWatches(by);
   }
 
-  /// @return the link that later changes follow
+  /// Starts keeping changes for a connection whose events are paused.
+  ///
+  /// @return the link after which the later changes will follow
   Link pause(Watches watches) {
     paused.put(watches, last.totalBytes);
     return last;

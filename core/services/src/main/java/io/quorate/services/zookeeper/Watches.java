@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The watches of one connection. A change gives it one event at most.
+/// The watches of one connection. One change gives the connection at most one event.
 ///
 /// While a worker reads for the connection, its events are *paused*, because only the result tells
 /// which changes the read has seen.
@@ -33,7 +33,7 @@ final class Watches {
   private final Map<Bytes, EnumSet<WatchKind>> byPath = new LinkedHashMap<>();
   private int recursive;
 
-  /// The last change that is handled; null unless the events are paused.
+  /// The last kept change that this connection has handled; null unless its events are paused.
   private WatchTable.@Nullable Link handled;
 
   private boolean isEnded;
@@ -76,6 +76,8 @@ final class Watches {
     return present != null && kinds.stream().anyMatch(present::contains);
   }
 
+  /// Removes the watches of the given kinds from a path.
+  ///
   /// @return whether there was such a watch
   boolean remove(Bytes path, List<WatchKind> kinds) {
     var present = byPath.get(path);
@@ -103,7 +105,8 @@ final class Watches {
     resume();
   }
 
-  /// Takes a change that the replica applies.
+  /// Fires the watches that a newly applied change triggers, unless the connection's events are
+  /// paused.
   void onEvent(TreeChange.Event event) {
     if (handled == null) {
       fire(event);
@@ -135,7 +138,8 @@ final class Watches {
     handled = table.pause(this);
   }
 
-  /// Handles the changes since the pause, up to a revision.
+  /// Fires the watches for the changes that were kept since the events were paused, up to a
+  /// revision.
   void fireUpTo(long revision) {
     while (handled != null && handled.isFollowedUpTo(revision)) {
       handled = handled.next();
@@ -145,7 +149,8 @@ final class Watches {
     }
   }
 
-  /// Handles the remaining changes, and ends the pause.
+  /// Fires the watches for the remaining kept changes, and ends the pause of the connection's
+  /// events.
   void resume() {
     fireUpTo(Long.MAX_VALUE);
     handled = null;

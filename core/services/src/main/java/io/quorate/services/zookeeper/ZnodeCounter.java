@@ -21,7 +21,8 @@ final class ZnodeCounter {
   private final TreeCounts counts;
   private boolean isCounted;
 
-  /// How each revision has changed the numbers while a worker counts; null at other times.
+  /// How each revision has changed the numbers of znodes and ephemeral znodes while a worker counts
+  /// them; null at other times.
   private @Nullable TreeMap<Long, Change> meanwhile;
 
   ZnodeCounter(KeyView store, TreeCounts counts) {
