@@ -72,7 +72,7 @@ final class InspectService {
     }
     var rights = metadata.caller().permit().rights();
     if (!rights.hasHome()) {
-      // a tenant cannot act on warnings
+      // A tenant gets no warnings, because it cannot act on them.
       // A caller that is neither a user nor trusted gets none of the warnings meant for root,
       // because they name znodes that ACLs may hide from that caller.
       boolean isStranger =
