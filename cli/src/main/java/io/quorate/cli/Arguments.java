@@ -18,6 +18,9 @@ final class Arguments {
 
   private Arguments() {}
 
+  /// Returns the command-line arguments as they were typed, by reading their original bytes if any
+  /// is not ASCII.
+  ///
   /// @param decoded the arguments as the JVM decoded them
   /// @throws UsageException if the original bytes cannot be determined
   static String[] asTyped(String[] decoded) {
@@ -31,6 +34,8 @@ final class Arguments {
     }
   }
 
+  /// Recovers the arguments as they were typed from the raw bytes of the command line.
+  ///
   /// @param commandLine the complete command line, with a zero byte after each word
   static String[] asTyped(String[] decoded, byte[] commandLine) {
     var words = split(commandLine);
@@ -42,7 +47,7 @@ final class Arguments {
     for (int i = 0; i < decoded.length; i++) {
       typed[i] = TypedText.decode(words.get(before + i));
       if (isAscii(decoded[i]) && !decoded[i].equals(typed[i])) {
-        return refuseIfLost(decoded); // from another source, such as a file of arguments
+        return refuseIfLost(decoded); // the arguments came from elsewhere, such as an argument file
       }
     }
     return typed;

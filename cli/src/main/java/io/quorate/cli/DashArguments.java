@@ -7,12 +7,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// Detects arguments that were read as options, but are probably a value or part of COMMAND.
+/// Detects arguments that were parsed as options of `quorate`, but are probably meant as a value,
+/// or as a part of the COMMAND that a subcommand runs.
 final class DashArguments {
   private DashArguments() {}
 
-  /// Refuses such arguments if they would print the help and end with exit code 0. Warns about the
-  /// others.
+  /// Checks for arguments that were probably parsed as options by mistake. It refuses them if they
+  /// would print the help and end with exit code 0, and otherwise only warns.
   static void check(ParseResult parsed) {
     var commandLine = parsed.commandSpec().commandLine();
     boolean isInCommand = false;

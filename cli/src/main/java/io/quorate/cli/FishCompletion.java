@@ -23,6 +23,8 @@ final class FishCompletion {
     return completion.script.toString();
   }
 
+  /// Adds the completions for a command's options and subcommands to the script.
+  ///
   /// @param path fish's condition for the preceding subcommands; null for the root command
   private void add(CommandLine command, @Nullable String path) {
     var names = String.join(" ", command.getSubcommands().keySet());

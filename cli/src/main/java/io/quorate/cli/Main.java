@@ -60,11 +60,12 @@ public final class Main extends CommandGroup {
     System.exit(exit);
   }
 
-  /// Returns the exit code: 0, 1 for a failure, 2 for wrong usage.
+  /// Runs the `quorate` command, and returns its exit code: 0 for success, 1 for a failure, 2 for
+  /// wrong usage.
   static int run(String... arguments) {
     var err = new Messages(System.err);
-    // The name is tested first, because loading the class of the server command sets up the log,
-    // which other commands do not need.
+    // The command's name is tested before `ServerCommand` is called, because loading that class
+    // sets up logging, which other commands do not need.
     boolean isServer = arguments.length > 0 && arguments[0].equals("server");
     if (isServer && ServerCommand.isStart(arguments)) {
       return startServer(err, arguments);
@@ -73,8 +74,8 @@ public final class Main extends CommandGroup {
     return run(commandLine(commandFirst(arguments)).setErr(err), results, arguments);
   }
 
-  /// Starts a server without picocli, which would take a quarter of the CPU time until the node is
-  /// ready.
+  /// Starts a server without picocli, because picocli would take a quarter of the CPU time that a
+  /// node needs to become ready.
   private static int startServer(PrintWriter err, String... arguments) {
     try {
       var typed = Arguments.asTyped(arguments);
@@ -84,7 +85,7 @@ public final class Main extends CommandGroup {
     }
   }
 
-  /// Flushes the command's output before it returns.
+  /// Executes a command line, flushes the command's output, and returns the exit code.
   static int run(CommandLine commandLine, Results results, String... arguments) {
     commandLine.setOut(results.writer());
     int exit;
@@ -147,8 +148,9 @@ public final class Main extends CommandGroup {
     }
   }
 
-  /// Moves the options that all client commands share behind the command and its subcommand,
-  /// because etcdctl also accepts them in front.
+  /// Reorders the arguments so that the options shared by all client commands come after the
+  /// command and its subcommand. Users may put these options in front, because etcdctl accepts them
+  /// there too.
   public static String[] commandFirst(String... arguments) {
     int command = afterOptions(0, arguments);
     if (command >= arguments.length) {
@@ -216,7 +218,8 @@ public final class Main extends CommandGroup {
       return List.of();
     }
     var asked = arguments.length == 0 ? null : Subcommands.BY_NAME.get(arguments[0]);
-    return asked == null || asked == CompletionCommand.class // it needs all of them
+    // the completion script needs all commands
+    return asked == null || asked == CompletionCommand.class
         ? Subcommands.BY_NAME.values()
         : List.of(asked);
   }

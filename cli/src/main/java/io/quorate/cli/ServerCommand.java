@@ -126,15 +126,15 @@ final class ServerCommand implements Callable<Integer> {
               server.stop();
             },
             server::isSafe);
-    // Reports on another thread than the node loop, which completes the future, because the first
-    // call of the C library is slow.
+    // Readiness is reported to the service manager on another thread than the node loop, which
+    // completes the future, because the first call into the C library is slow.
     var _ = server.ready().thenRunAsync(() -> ServiceManager.report("READY=1"));
     var removed = server.removed();
     var _ = removed.thenRun(end::countDown);
     var heap = new HeapTrimmer();
     while (!end.await(HeapTrimmer.INTERVAL_SECONDS, TimeUnit.SECONDS)) {
-      // The trimmer must not run during the shutdown. The JVM may write its class archive when it
-      // ends, and crashes if a thread links a lambda at that time. The first run of the trimmer
+      // The heap trimmer must not run during the shutdown. The JVM may write its class archive when
+      // it ends, and crashes if a thread links a lambda at that time. The first run of the trimmer
       // links many lambdas.
       if (!isStopping.get()) {
         heap.run();
@@ -153,12 +153,12 @@ final class ServerCommand implements Callable<Integer> {
     return 0;
   }
 
-  /// Creates the file that tells a script that the data may be deleted. The exit code cannot tell
-  /// it, because it is also 0 after a signal.
+  /// Creates the file `removed`, which tells a script that the node was removed and that its data
+  /// may be deleted. The exit code cannot show that, because it is also 0 after a signal.
   private static void markRemoved(ServerConfig config) throws InterruptedException {
     var mark = config.dataDir().resolve("removed");
-    // The file is written with a time limit, because the node may have been removed for a disk that
-    // hangs.
+    // The file is written with a time limit, because the node may have been removed because its
+    // disk hangs.
     if (!Thread.ofPlatform().daemon().start(() -> create(mark)).join(Duration.ofSeconds(5))) {
       LOG.warn("cannot create {}: the disk does not answer", mark);
     }
@@ -172,7 +172,8 @@ final class ServerCommand implements Callable<Integer> {
     }
   }
 
-  /// Warms up while holding the data directory and addresses, so that no other node uses them.
+  /// Runs the warm-up before the node starts. It holds the data directory and the addresses
+  /// meanwhile, so that no other node uses them.
   private static void prepare(ServerConfig config) throws IOException, InterruptedException {
     try (var _ = Claim.take(config)) {
       var time = WarmUpTime.of(config);
@@ -188,13 +189,14 @@ final class ServerCommand implements Callable<Integer> {
 
   private static void deleteRemains(ServerConfig config) {
     try {
-      Directories.delete(config.warmUpDir()); // of a warm-up that was killed
+      Directories.delete(config.warmUpDir()); // left by a warm-up that was killed
     } catch (IOException e) {
       LOG.warn("cannot delete the temporary files of an earlier process: {}", e.toString());
     }
   }
 
-  /// A failure is only logged, because the node can start without it.
+  /// Warms up the JVM with test load. A failure is only logged, because the node can start without
+  /// a warm-up.
   private static void warmUp(ServerConfig config, Duration time) throws InterruptedException {
     try {
       var result = runSilently(config, time);
@@ -204,7 +206,7 @@ final class ServerCommand implements Callable<Integer> {
     }
   }
 
-  /// Hides the log of the nodes that run for the warm-up.
+  /// Runs the warm-up with logging turned off, to hide the log of its temporary nodes.
   private static WarmUp.Result runSilently(ServerConfig config, Duration time)
       throws IOException, InterruptedException {
     Logging.setLevel("off");

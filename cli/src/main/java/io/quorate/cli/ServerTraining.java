@@ -25,8 +25,8 @@ final class ServerTraining {
   /// The group that the node serves to ZooKeeper's clients.
   private static final String TREE = "tree";
 
-  /// Enough keys to need a value file, several spans, and a response that is sent over several
-  /// turns of the node loop.
+  /// The number of keys that the training writes. It is large enough to need a value file, several
+  /// spans, and a response that is sent over several turns of the node loop.
   private static final int KEYS = 600;
 
   private static final String VALUE = "v".repeat(3_000);
@@ -34,6 +34,8 @@ final class ServerTraining {
 
   private ServerTraining() {}
 
+  /// Runs the training calls against a node.
+  ///
   /// @param arguments the node's client address, and its port for ZooKeeper's clients
   public static void main(String[] arguments) throws IOException {
     try (var client = QuorateClient.connect(arguments[0]).within(Duration.ofMinutes(1))) {

@@ -10,6 +10,8 @@ final class Training {
 
   private Training() {}
 
+  /// Runs the training commands against a node.
+  ///
   /// @param arguments the address of a node
   public static void main(String[] arguments) {
     int exit = 0;

@@ -15,8 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The part of [ServerTraining] that plays a client of ZooKeeper: one session with the calls of a
-/// lock.
+/// The part of [ServerTraining] that acts as a ZooKeeper client. It runs one session, with the
+/// calls that a lock makes.
 final class TreeTraining {
   private static final int TIMEOUT_MILLIS = 40_000;
   private static final int PERSISTENT = 0;
@@ -33,6 +33,8 @@ final class TreeTraining {
     this.replies = new DataInputStream(socket.getInputStream());
   }
 
+  /// Connects to the node's ZooKeeper port, and runs the training session.
+  ///
   /// @throws IOException if a request fails
   static void run(int port) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -87,7 +89,7 @@ final class TreeTraining {
         });
   }
 
-  /// Sends a request, and skips the events before its reply.
+  /// Sends a ZooKeeper request and waits for its reply, skipping any watch events that come first.
   private void call(int opCode, Consumer<WireWriter> body) throws IOException {
     var out = new WireWriter();
     int frame = Frames.begin(out);

@@ -85,8 +85,8 @@ public final class AlarmCommand extends CommandGroup {
       }
     }
 
-    /// The group that the command applies to. For an owner, `default` means its home, which is the
-    /// only group that it can list.
+    /// Returns the group that the alarm command applies to. For a user who owns a group, `default`
+    /// means that user's home group, which is the only group that the user can list.
     private String meantGroup(QuorateClient client, List<GroupAlarm> raised) {
       var named = cluster.groupName();
       if (!named.equals(GroupEntry.DEFAULT)

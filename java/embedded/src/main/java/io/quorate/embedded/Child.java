@@ -6,7 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/// The process that runs [Host], as its parent sees it.
+/// The parent's handle on the child process that runs [Host].
 final class Child {
   private static final int EXIT_SECONDS = 10;
 
@@ -14,6 +14,8 @@ final class Child {
   private final BufferedReader answers;
   private final ChildLog log;
 
+  /// Starts the child process.
+  ///
   /// @param host the command that runs [Host]
   Child(ProcessBuilder host) throws IOException {
     process = host.start();
@@ -49,7 +51,8 @@ final class Child {
         .formatted(process.exitValue(), log.lastLines());
   }
 
-  /// Returns when the process has ended.
+  /// Ends the child process by closing its input, and waits until it has exited. The process is
+  /// killed if it does not exit in time.
   void end() {
     try {
       process.getOutputStream().close();

@@ -26,7 +26,7 @@ final class ChildLog {
     reader = new Thread(() -> read(lines), "quorate-child-log");
   }
 
-  /// Reads the lines on a thread of its own, until they end.
+  /// Starts a thread that reads and forwards the child's log lines until they end.
   static ChildLog follow(BufferedReader lines) {
     var log = new ChildLog(lines);
     log.reader.setDaemon(true);
@@ -68,7 +68,7 @@ final class ChildLog {
     }
   }
 
-  /// The end of the log of a process that has ended.
+  /// Returns the last lines of the child's log, after the child process has ended.
   String lastLines() {
     try {
       reader.join(DRAIN_MILLIS);

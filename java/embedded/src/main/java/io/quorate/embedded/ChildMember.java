@@ -6,13 +6,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// A member in a child process, for a program whose own Java is too old for it.
+/// An embedded cluster member that runs in a child process, because the program's own Java is too
+/// old to run a node.
 final class ChildMember implements Member {
   private final Child child;
   private final String address;
   private volatile boolean isClosed;
 
-  /// Returns when the node listens.
+  /// Starts a node in a child process, and returns as soon as the node listens.
   ///
   /// @param host the command that runs [Host]
   ChildMember(ProcessBuilder host, List<String> flags) throws IOException {
@@ -49,7 +50,7 @@ final class ChildMember implements Member {
     return Optional.empty();
   }
 
-  /// The child stops its node when its input ends.
+  /// Stops the node by closing the input of the child process, which then shuts its node down.
   @Override
   public void close() {
     isClosed = true;

@@ -4,8 +4,8 @@ import io.quorate.embedded.Message.Kind;
 import java.io.IOException;
 import java.util.List;
 
-/// Nodes in a child process, for a program whose own Java is too old for them. [Host] is the other
-/// side.
+/// The nodes of an embedded cluster, run in a child process because the program's own Java is too
+/// old for them. This class sends requests to [Host], which runs in the child.
 final class ChildNodes implements Nodes {
   private final Child child;
   private volatile List<Integer> numbers = List.of();
@@ -68,7 +68,7 @@ final class ChildNodes implements Nodes {
     try {
       return child.call(Message.of(Kind.START_NEXT)).number();
     } finally {
-      readRoster(); // a node that fails to start is a member all the same
+      readRoster(); // a node that fails to start has still become a member
     }
   }
 

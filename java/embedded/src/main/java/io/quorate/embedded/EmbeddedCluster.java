@@ -30,7 +30,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private static final String ROOT = "root";
 
-  /// How to start a cluster.
+  /// The settings with which an embedded cluster is started.
   public static final class Builder {
     private int nodes = 1;
     private String protocol = "raft";
@@ -57,8 +57,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /// Keeps the data in this directory. A later cluster with the same directory continues with
-    /// these data, and with the nodes that were added or removed. Its number of nodes may be either
-    /// the original or the present one.
+    /// these data, and with the nodes that were added or removed. The later cluster may be
+    /// configured with either the original or the current number of nodes.
     public Builder directory(Path kept) {
       directory = kept;
       return this;
@@ -81,7 +81,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /// Starts the nodes and waits until they serve requests.
     ///
-    /// @throws IllegalStateException if no Java 25 is installed; the message has the command for it
+    /// @throws IllegalStateException if no Java 25 is installed; the message has the command that
+    ///   installs it
     public EmbeddedCluster start() {
       var settings = new Settings(nodes, protocol, directory, tls);
       try {
@@ -172,9 +173,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     return rootPassword == null ? client : client.user(ROOT, rootPassword);
   }
 
-  /// Stops a node, as a test of failures needs it.
+  /// Stops a node, for example to test how a program copes with a failure.
   ///
-  /// @param node from 1 on
+  /// @param node the node's number, starting at 1
   public void stop(int node) {
     try {
       nodes.stop(node);
@@ -186,7 +187,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   /// Starts a stopped node again, with its data. If a majority of the nodes runs then, waits until
   /// they serve requests.
   ///
-  /// @param node from 1 on
+  /// @param node the node's number, starting at 1
   public void restart(int node) {
     requireOpen();
     try {
@@ -202,7 +203,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   /// Clients reach the new node only if they [follow the
   /// members][io.quorate.client.ClientBuilder#followingMembers()], or are created afterwards.
   ///
-  /// @return its number, which no node has had before
+  /// @return the new node's number, which no node has had before
   /// @throws QuorateException if the cluster refuses it, for example because a node is stopped
   public int add() {
     requireOpen();
@@ -282,7 +283,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     return client().retryFor(OPERATOR_RETRIES).build();
   }
 
-  /// Stops the nodes. Deletes the data unless they have a directory of their own.
+  /// Stops the nodes, and deletes their data unless the cluster was given a directory to keep them
+  /// in.
   @Override
   public void close() {
     isClosed = true;

@@ -24,8 +24,8 @@ public final class EmbeddedNode implements AutoCloseable {
     this.member = member;
   }
 
-  /// Starts the node, and waits until it serves requests. That needs a quorum, and all nodes at the
-  /// first start of a cluster. The wait has no limit; the node logs whom it waits for.
+  /// Starts the node, and waits until it serves requests. That needs a quorum, or all nodes if the
+  /// cluster starts for the first time. The wait has no limit; the node logs whom it waits for.
   ///
   /// @param flags such as `--name=n1`
   /// @throws IllegalArgumentException if a flag is not valid
@@ -92,8 +92,9 @@ public final class EmbeddedNode implements AutoCloseable {
     return member.isReady();
   }
 
-  /// Why the node has stopped by itself, such as a failed disk or its removal from the cluster. The
-  /// program continues, so let a health check ask this.
+  /// Returns the reason why the node has stopped by itself, such as a failed disk or its removal
+  /// from the cluster, or nothing if it has not. The program keeps running without its node, so
+  /// call this method from a health check.
   public Optional<String> failure() {
     return member.failure();
   }
@@ -108,8 +109,8 @@ public final class EmbeddedNode implements AutoCloseable {
     return client().build();
   }
 
-  /// Returns the settings of [#connect()], for a client with a user or other settings. Within the
-  /// process, TLS is not used, so no certificate names a user.
+  /// Returns the settings of [#connect()], for a client with a user or other settings. Calls within
+  /// the process do not use TLS, so a client certificate cannot identify the user.
   public ClientBuilder client() {
     return QuorateClient.builder()
         .endpoints(address())

@@ -29,8 +29,8 @@ final class HostCommand {
           "-Dslf4j.internal.verbosity=WARN",
           "-Dorg.slf4j.simpleLogger.showThreadName=false");
 
-  /// The class name is a string literal of its own, so that the build rewrites it when it relocates
-  /// the class.
+  /// The class name of the child's SLF4J provider. It is a separate string literal, so that the
+  /// build rewrites it when it relocates the class.
   private static final String LOG_PROVIDER = "org.slf4j.simple.SimpleServiceProvider";
 
   /// The environment variables that the child does not inherit. They are meant for the program's
@@ -40,11 +40,13 @@ final class HostCommand {
 
   private HostCommand() {}
 
-  /// Whether this program's Java is too old for nodes.
+  /// Whether a child process is needed, because this program's Java is too old to run nodes.
   static boolean isNeeded() {
     return Runtime.version().feature() < JAVA_OF_NODES;
   }
 
+  /// Finds an installed Java 25 and the needed jars, and returns the command that runs [Host].
+  ///
   /// @throws IllegalStateException if there is no Java 25, or if the jars are not files
   static ProcessBuilder find() throws IOException {
     var jars = new LinkedHashSet<String>();
@@ -54,6 +56,8 @@ final class HostCommand {
     return of(findJava(), String.join(File.pathSeparator, jars));
   }
 
+  /// Returns the command that runs [Host] with the given Java and class path.
+  ///
   /// @param java the home directory of a Java 25
   static ProcessBuilder of(Path java, String classPath) {
     var command = new ArrayList<String>();
@@ -70,7 +74,8 @@ final class HostCommand {
     return builder;
   }
 
-  /// Runs the launcher's script, which also knows how to install Java on this system.
+  /// Finds an installed Java 25 by running the launcher's script `find-jdk`, which also knows how
+  /// Java is installed on this system.
   static Path findJava() throws IOException {
     String script;
     try (var in = requireNonNull(HostCommand.class.getResourceAsStream("find-jdk"))) {
@@ -104,7 +109,7 @@ final class HostCommand {
     try {
       return Path.of(location.toURI()).toString();
     } catch (URISyntaxException e) {
-      return location.getPath(); // some class loaders do not escape spaces
+      return location.getPath(); // some class loaders do not escape spaces in URLs
     }
   }
 

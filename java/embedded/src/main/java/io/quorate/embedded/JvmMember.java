@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A member in this JVM, which needs Java 25.
+/// An embedded cluster member that runs in this JVM, which must be Java 25 or newer.
 final class JvmMember implements Member {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
@@ -23,7 +23,7 @@ final class JvmMember implements Member {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final Server server;
 
-  /// Returns when the node listens.
+  /// Starts a node in this JVM, and returns as soon as the node listens.
   JvmMember(List<String> flags) throws IOException {
     var config = LocalNodes.configure(flags, SHARES);
     config.warnings().forEach(LOG::warn);

@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Nodes in this JVM. They need Java 25, like all classes that use the server.
+/// The nodes of an embedded cluster, run in this JVM. This class needs Java 25, like all classes
+/// that use the server.
 final class LocalNodes implements Nodes {
   private static final Path MEMORY = Path.of("/dev/shm");
 
@@ -38,10 +39,10 @@ final class LocalNodes implements Nodes {
 
   private @Nullable LocalMember next;
 
-  /// The running nodes by their numbers from 1 on.
+  /// The running nodes, keyed by their numbers, which start at 1.
   private final Map<Integer, Server> servers = new TreeMap<>();
 
-  /// The running nodes by their addresses, for the threads of clients.
+  /// The running nodes, keyed by their addresses. The threads of clients look nodes up here.
   private final Map<String, Server> byAddress = new ConcurrentHashMap<>();
 
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -98,7 +99,7 @@ final class LocalNodes implements Nodes {
     }
   }
 
-  /// Returns when the node listens.
+  /// Starts a node in this JVM, and returns as soon as the node listens.
   static Server start(ServerConfig config, Consumer<Throwable> failed) throws IOException {
     try {
       return Server.start(config, failed);
@@ -151,7 +152,7 @@ final class LocalNodes implements Nodes {
 
   @Override
   public void stop(int node) {
-    roster.member(node); // fails if there is none
+    roster.member(node); // throws if there is no such node
     var server = servers.remove(node);
     if (server != null) {
       byAddress.values().remove(server);

@@ -9,15 +9,16 @@ interface Member {
   /// The first URL that the node advertises to clients.
   String address();
 
-  /// Whether it has served clients since its start.
+  /// Whether the node has begun to serve clients since it was started.
   boolean isReady() throws IOException;
 
-  /// Why it has stopped by itself.
+  /// Returns the reason why the node has stopped by itself, or nothing if it has not.
   Optional<String> failure();
 
-  /// Empty if the node is in another JVM, or does not listen.
+  /// Returns the port for in-process calls to the node, or nothing if the node is in another JVM or
+  /// is not listening.
   Optional<InProcessPort> port();
 
-  /// A second call has no effect.
+  /// Stops the node. A second call has no effect.
   void close();
 }

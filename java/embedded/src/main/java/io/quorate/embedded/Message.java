@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A request to a [Child], or an answer of [Host]. It is one line on a pipe.
 record Message(Kind kind, List<String> words) {
-  /// Tells a message from other output of a JVM.
+  /// The prefix of each message's line, which distinguishes messages from other output of the JVM.
   private static final String MARK = "quorate-embedded ";
 
   enum Kind {
-    // Requests.
+    // The requests that control the nodes of an embedded cluster.
     START,
     NUMBERS,
     ADDRESSES,
@@ -28,11 +28,12 @@ record Message(Kind kind, List<String> words) {
     START_NEXT,
     REMOVE,
     CLOSE,
-    // Requests for a single member.
+    // The requests that control a single embedded member of a real cluster.
     START_MEMBER,
     IS_READY,
     FAILURE,
-    // Answers. The word of a failure is its description.
+    // The answers of the child process. An answer that reports a failure carries the description as
+    // its only word.
     DONE,
     BAD_ARGUMENT,
     FAILED
@@ -42,7 +43,7 @@ record Message(Kind kind, List<String> words) {
     return new Message(kind, Stream.of(words).map(String::valueOf).toList());
   }
 
-  /// The first word as a number.
+  /// Returns the first word of the message, parsed as a number.
   int number() {
     return Integer.parseInt(words.get(0));
   }
@@ -54,6 +55,8 @@ record Message(Kind kind, List<String> words) {
     out.flush();
   }
 
+  /// Reads the next message from the pipe, and skips any other output.
+  ///
   /// @return null if the other process has closed the pipe
   static @Nullable Message read(BufferedReader in) throws IOException {
     for (var line = in.readLine(); line != null; line = in.readLine()) {

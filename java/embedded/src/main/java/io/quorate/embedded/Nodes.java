@@ -11,14 +11,14 @@ interface Nodes {
   /// The time limit for the start of a node.
   int START_SECONDS = 30;
 
-  /// Also works after [#close()].
+  /// Returns the numbers of the cluster's nodes. This also works after [#close()].
   List<Integer> numbers();
 
   /// The addresses for clients, in the order of [#numbers()]. Also works after [#close()].
   List<String> addresses();
 
-  /// The port of the running node at an address; empty if it is not in this JVM. Any thread may
-  /// ask.
+  /// Returns the port for in-process calls to the running node at an address, or nothing if that
+  /// node is not in this JVM. Any thread may call this method.
   default Optional<InProcessPort> port(String address) {
     return Optional.empty();
   }
@@ -27,23 +27,24 @@ interface Nodes {
 
   void stop(int node) throws IOException;
 
-  /// Waits until the nodes serve requests, if a majority of them runs.
+  /// Starts a node again. If a majority of the nodes is then running, waits until they serve
+  /// requests.
   void restart(int node) throws IOException;
 
-  /// Chooses the ports of the next node. If the cluster's only node has run with short timeouts, it
-  /// is restarted with the usual ones.
+  /// Chooses the ports of the next node to be added. If the cluster's only node has run with short
+  /// timeouts, that node is restarted with the usual timeouts.
   ///
-  /// @return its peer URL
+  /// @return the peer URL of the node to be added
   String prepareNext() throws IOException;
 
-  /// Starts the node of [#prepareNext()], and waits until it serves requests.
+  /// Starts the node that [#prepareNext()] has prepared, and waits until it serves requests.
   ///
-  /// @return its number
+  /// @return the new node's number
   int startNext() throws IOException;
 
   /// Stops a node, and deletes its data.
   void remove(int node) throws IOException;
 
-  /// Stops all nodes, and deletes a temporary directory. A second call has no effect.
+  /// Stops all nodes, and deletes their directory if it is temporary. A second call has no effect.
   void close() throws IOException;
 }

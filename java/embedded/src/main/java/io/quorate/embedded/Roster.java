@@ -15,9 +15,10 @@ import java.util.TreeMap;
 
 /// The nodes of an embedded cluster by their numbers, which begin with 1 and are never reused.
 ///
-/// The other nodes know a node by its ports, so the directory keeps them. The file `ports` has two
-/// lines for each founder. The file `changes` has a line `add NUMBER CLIENT_PORT PEER_PORT` or
-/// `remove NUMBER` for each later change. The empty file `tls` marks a cluster with TLS.
+/// Nodes know each other by their ports, so the ports are stored in the cluster's directory. The
+/// file `ports` has two lines for each founding node. The file `changes` has a line `add NUMBER
+/// CLIENT_PORT PEER_PORT` or `remove NUMBER` for each later change. The empty file `tls` marks a
+/// cluster with TLS.
 final class Roster {
   private static final String TOKEN = "quorate-embedded";
 
@@ -29,7 +30,8 @@ final class Roster {
 
   /// Reads the nodes of a directory, or chooses the nodes of a new cluster.
   ///
-  /// @param size for a kept cluster, its first or its present number of nodes
+  /// @param size the number of nodes; for a cluster that already exists in the directory, either
+  ///   its original or its current number
   Roster(Path directory, int size, boolean usesTls) throws IOException {
     this.directory = directory;
     this.usesTls = usesTls;
@@ -109,6 +111,8 @@ final class Roster {
     return List.copyOf(members.values());
   }
 
+  /// Returns the node with the given number.
+  ///
   /// @throws IllegalArgumentException if there is no such node
   LocalMember member(int number) {
     var member = members.get(number);
@@ -130,7 +134,7 @@ final class Roster {
         : member(number).joinFlags(members(), TOKEN, data(number));
   }
 
-  /// Chooses the name and the ports for [#add].
+  /// Chooses the name and the ports of the next node, which the caller then passes to [#add].
   LocalMember next() throws IOException {
     return LocalMember.onLoopback(lastNumber + 1, unusedPort(), unusedPort()).usingTls(usesTls);
   }
@@ -147,7 +151,9 @@ final class Roster {
     }
   }
 
-  /// @return its number
+  /// Records a new node in the roster.
+  ///
+  /// @return the node's number
   int add(LocalMember next) throws IOException {
     record("add %s %s %s".formatted(lastNumber + 1, next.clientPort(), next.peerPort()));
     return lastNumber;

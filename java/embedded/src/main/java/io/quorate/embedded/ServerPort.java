@@ -11,7 +11,7 @@ import java.util.Optional;
 /// share no type: each has its libraries relocated to packages of its own.
 record ServerPort(DirectPort port) implements InProcessPort {
 
-  /// Empty while the node does not listen.
+  /// Returns the in-process port of `server`, or nothing if the node is not listening.
   static Optional<InProcessPort> of(Server server) {
     return server.directPort().map(ServerPort::new);
   }

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the nodes of a cluster start with.
+/// The settings with which the nodes of an embedded cluster start.
 ///
-/// @param directory null for a temporary one
+/// @param directory the data directory, or null for a temporary directory
 record Settings(int nodes, String protocol, @Nullable Path directory, @Nullable TlsFiles tls) {
   record TlsFiles(Path authorities, Path certificate, Path key) {}
 
-  /// The settings as words for another process.
+  /// Encodes the settings as a list of strings, to be sent to the child process.
   List<String> words() {
     var words = new ArrayList<>(List.of(String.valueOf(nodes), protocol));
     words.add(directory == null ? "" : absolute(directory));
@@ -26,7 +26,7 @@ record Settings(int nodes, String protocol, @Nullable Path directory, @Nullable 
     return path.toAbsolutePath().toString();
   }
 
-  /// The inverse of [#words()].
+  /// Decodes settings from the list of strings that [#words()] returns.
   static Settings of(List<String> words) {
     var files = words.stream().skip(3).map(Path::of).toList();
     return new Settings(

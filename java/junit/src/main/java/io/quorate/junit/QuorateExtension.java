@@ -21,7 +21,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 public final class QuorateExtension implements BeforeEachCallback, ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(QuorateExtension.class);
 
-  /// A value that JUnit closes with its context. Before 5.13, JUnit ignores [AutoCloseable].
+  /// A value in JUnit's store, which JUnit closes together with its context. It also implements
+  /// `CloseableResource`, because JUnit ignores [AutoCloseable] before 5.13.
   @SuppressWarnings("deprecation")
   private record Stored(Object value, Runnable end)
       implements AutoCloseable, ExtensionContext.Store.CloseableResource {
@@ -69,7 +70,8 @@ public final class QuorateExtension implements BeforeEachCallback, ParameterReso
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     var shared = shared(context);
-    // Constructors and @BeforeAll methods run before beforeEach.
+    // Constructors and @BeforeAll methods run before beforeEach has repaired the cluster, so it is
+    // repaired here for them.
     var cluster = context.getTestMethod().isPresent() ? shared.current() : shared.repaired();
     if (parameter.getParameter().getType() == EmbeddedCluster.class) {
       return cluster;

@@ -9,7 +9,8 @@ import io.quorate.embedded.EmbeddedCluster;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/// The cluster of a test run. It undoes what tests have done to it.
+/// The embedded cluster that all tests of a run share. This class also undoes what tests have done
+/// to the cluster.
 final class SharedCluster {
   private static final int NODE = 1;
   private static final String DEFAULT_GROUP = "default";
@@ -25,8 +26,8 @@ final class SharedCluster {
     return cluster;
   }
 
-  /// Returns a cluster of one running node that needs no login. It is the same one if possible,
-  /// because clients may outlive a test.
+  /// Returns a cluster of one running node that needs no login. It reuses the existing cluster if
+  /// possible, because clients may outlive a test.
   synchronized EmbeddedCluster repaired() {
     if (!cluster.nodes().equals(List.of(NODE)) || !(isUsable() || isUsableAfterRestart())) {
       cluster.close();
@@ -78,7 +79,8 @@ final class SharedCluster {
     try {
       client.leases().revoke(lease);
     } catch (QuorateException.Refused e) {
-      if (client.leases().list().contains(lease)) { // otherwise it has just ended by itself
+      if (client.leases().list().contains(lease)) {
+        // a lease that is gone has just expired, which is no error
         throw e;
       }
     }

@@ -16,13 +16,13 @@ import org.springframework.cache.interceptor.CacheableOperation;
 /// One call of a method with Spring's cache annotations.
 ///
 /// If the method returns a future or a publisher, Spring writes to the cache on the thread that
-/// completes it, which may be an event loop. So the writes run on other threads, and the result
-/// waits for them without blocking.
+/// completes it, which may be an event loop. The cache writes therefore run on other threads, and
+/// the method's result completes after them, without blocking a thread.
 ///
-/// Spring would skip all writes after one that throws, and leave old values in those caches. So a
-/// failure is held back, and thrown only at the end of the call.
+/// If one cache write threw, Spring would skip all later writes, and leave old values in their
+/// caches. So the failure of a write is held back, and thrown only at the end of the call.
 final class AnnotatedCall {
-  /// One annotation of the method.
+  /// One cache annotation of the method, as it is used in one call.
   record Use(AnnotatedCall call, Class<?> bean, Method method, CacheOperation operation) {
     boolean isLoad() {
       return operation instanceof CacheableOperation;
@@ -44,11 +44,11 @@ final class AnnotatedCall {
   /// subscription.
   private volatile @Nullable CacheTransaction transaction = CacheTransaction.current();
 
-  /// The cache writes that were made before the subscription. They are repeated if the subscriber
-  /// turns out to have a reactive transaction.
+  /// The cache writes that were made before anyone subscribed to the method's publisher. They are
+  /// repeated if the subscriber turns out to have a reactive transaction.
   private final List<Runnable> earlyWrites = new CopyOnWriteArrayList<>();
 
-  /// Keeps the method's keys out of the caches while it runs.
+  /// Keeps the keys that the method evicts or puts out of the caches while the method runs.
   private volatile CacheTransaction change = new CacheTransaction();
 
   private volatile boolean hasCommitted;
@@ -74,27 +74,28 @@ final class AnnotatedCall {
     return change;
   }
 
-  /// Begins a new change for one subscription. A publisher does its work after the method has
-  /// returned, once for each subscription.
+  /// Begins a new [CacheTransaction] for one subscription to the method's publisher. A publisher
+  /// does its work after the method has returned, once for each subscription.
   CacheTransaction nextChange() {
     var next = new CacheTransaction();
     change = next;
     return next;
   }
 
-  /// A transaction commits within the method.
+  /// Records that a transaction commits within the annotated method.
   void onCommit() {
     hasCommitted = true;
   }
 
-  /// A transaction rolls back within the method, whose result may still show its writes.
+  /// Records that a transaction rolls back within the annotated method. The method's result may
+  /// still reflect the writes that were rolled back.
   void onRollback() {
     hasRolledBack = true;
   }
 
-  /// Whether an annotation may store its value. It may not within a transaction or after a
-  /// rollback. After a commit, only a loaded value may be stored, because puts need not arrive in
-  /// the order of their commits.
+  /// Whether an annotation may store its value in the cache. Nothing may be stored within a
+  /// transaction or after a rollback. After a commit, only the result of a load may be stored,
+  /// because puts need not reach the cache in the order of their commits.
   boolean mayStore(Use use) {
     return transaction == null && !hasRolledBack && (use.isLoad() || !hasCommitted);
   }
@@ -104,7 +105,7 @@ final class AnnotatedCall {
     earlyWrites.forEach(Runnable::run);
   }
 
-  /// Runs a write, at once or after the earlier ones of this call.
+  /// Runs a cache write, either immediately or after the earlier writes of this call.
   ///
   /// @param onFailure passes a failure to the application's handler
   void write(
@@ -122,7 +123,7 @@ final class AnnotatedCall {
         };
     boolean isImmediate = mayBlock || hasCompleted;
     if (isImmediate && use.isBeforeInvocation()) {
-      write.run(); // its failure prevents the change of the source
+      write.run(); // if this eviction fails, the method does not run and change the source
     } else if (isImmediate) {
       writeNow(handled);
     } else {
@@ -138,7 +139,7 @@ final class AnnotatedCall {
       write.run();
     } catch (RuntimeException e) {
       if (hasReturned) {
-        throw e; // at the end of a transaction
+        throw e; // thrown at once: this write comes from the end of a transaction, after the return
       } else if (failure == null) {
         failure = e;
       }
@@ -153,7 +154,7 @@ final class AnnotatedCall {
               return true;
             });
     synchronized (this) {
-      // A failed write does not prevent the next one, but fails the call.
+      // A failed cache write does not prevent the next write, but it makes the whole call fail.
       writes = CompletableFuture.allOf(writes, afterWrites(start::get));
     }
   }
@@ -162,15 +163,17 @@ final class AnnotatedCall {
     return writes.handle((result, thrown) -> true).thenCompose(ended -> step.get());
   }
 
-  /// Returns the writes so far. A publisher that is subscribed to again begins without them.
+  /// Returns a future for the cache writes so far, and forgets their outcome. So a new subscription
+  /// to the same publisher does not inherit their failures.
   private synchronized CompletableFuture<?> takeWrites() {
     var taken = writes;
     writes = taken.handle((result, thrown) -> true);
     return taken;
   }
 
-  /// Returns a result that completes only when the cluster has confirmed the writes.
-  @SuppressWarnings("FutureReturnValueIgnored") // the method has declared a future
+  /// Wraps the method's result so that it completes only when the cluster has confirmed the cache
+  /// writes.
+  @SuppressWarnings("FutureReturnValueIgnored") // the method's declared return type is a future
   @Nullable Object delayed(@Nullable Object result) {
     hasReturned = true;
     var first = failure;
@@ -180,8 +183,8 @@ final class AnnotatedCall {
       return result;
     } else if (result instanceof CompletableFuture<?> future) {
       return future.thenCompose(value -> {
-        // Any later write runs at once. It comes from the end of a transaction, when the method's
-        // result can no longer wait for it.
+        // From here on, a cache write runs immediately. Such a late write comes from the end of a
+        // transaction, when the method's result can no longer wait for it.
         hasCompleted = true;
         return takeWrites().thenApply(ended -> value);
       });

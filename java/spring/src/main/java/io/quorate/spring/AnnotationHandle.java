@@ -9,13 +9,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.core.ResolvableType;
 
-/// A cache as one annotation uses it in one call.
+/// The view of a cache that one cache annotation uses during one method call.
 final class AnnotationHandle extends CacheHandle {
   private final AnnotatedCall.Use use;
   private final ResolvableType type;
 
   private volatile @Nullable CacheLookup<ValueWrapper> miss;
 
+  /// Creates the view of a cache for one annotation in one method call.
+  ///
   /// @param type the type of the values which the method returns
   AnnotationHandle(
       SharedCache<ValueWrapper> cache,
@@ -64,15 +66,16 @@ final class AnnotationHandle extends CacheHandle {
     miss = lookup;
   }
 
-  /// Looks a key up, but only after the evictions that precede the method's invocation.
+  /// Looks a key up asynchronously. The lookup waits for the evictions that must run before the
+  /// method is invoked.
   @Override
   public CompletableFuture<?> retrieve(Object key) {
     return use.call().afterWrites(() -> super.retrieve(key));
   }
 
   /// Returns the action that stores a value. Spring also puts a loaded value into caches in which
-  /// it has not looked the key up. Those do not store it, because nothing shows whether the load
-  /// began before an eviction.
+  /// it has not looked the key up. Such caches do not store the value, because without a lookup
+  /// nothing shows whether the load began before an eviction.
   @Override
   Runnable storing(String key, ValueWrapper value) {
     var lookup = miss;

@@ -28,9 +28,10 @@ import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.expression.EvaluationException;
 
-/// Spring's interceptor for the cache annotations, which also tells [QuorateCacheManager] for which
-/// annotation it asks. `CacheManager.getCache` has no parameter for that, and the application may
-/// put its own resolvers and decorators in between. So a thread-local variable carries it.
+/// Extends Spring's interceptor for the cache annotations, so that [QuorateCacheManager] learns for
+/// which annotation a cache is requested. `CacheManager.getCache` has no parameter for that, and
+/// the application may put its own resolvers and decorators in between. So the annotation is passed
+/// in a thread-local variable.
 @SuppressWarnings("serial")
 final class BindingInterceptor extends CacheInterceptor {
   private static final ThreadLocal<@Nullable AnnotatedCall> CALL = new ThreadLocal<>();
@@ -38,8 +39,8 @@ final class BindingInterceptor extends CacheInterceptor {
 
   private final Map<Method, Boolean> isAsync = new ConcurrentHashMap<>();
 
-  /// Replaces Spring's own interceptor. A subclass that the application has defined is left in
-  /// place.
+  /// Replaces Spring's own cache interceptor with a [BindingInterceptor]. If the application has
+  /// defined a subclass of Spring's interceptor, that is left in place.
   static final class Installer implements BeanPostProcessor, BeanFactoryAware, PriorityOrdered {
     private @Nullable BeanFactory beans;
 
@@ -91,7 +92,7 @@ final class BindingInterceptor extends CacheInterceptor {
     return call.delayed(with(CALL, call, () -> super.execute(changing, target, method, arguments)));
   }
 
-  /// The keys of a method's evictions and puts.
+  /// Returns the cache keys that a method's annotations evict or put.
   private List<SourceChange.Key> keysOf(
       Class<?> bean, Object target, Method method, Object[] arguments) {
     var all = requireNonNull(getCacheOperationSource()).getCacheOperations(method, bean);
@@ -102,7 +103,8 @@ final class BindingInterceptor extends CacheInterceptor {
         .toList();
   }
 
-  /// Evaluates an annotation before the method has a result.
+  /// Evaluates the key and the condition of a cache annotation before the method has run, when it
+  /// has no result yet.
   private final class EarlyContext extends CacheOperationContext {
     private static final String RESULT = "#result";
 
@@ -125,18 +127,19 @@ final class BindingInterceptor extends CacheInterceptor {
       try {
         return getOperation().getCondition().contains(RESULT) || isConditionPassing(null);
       } catch (EvaluationException e) {
-        return true; // it needs a field that the method sets
+        return true; // assume that it applies: the condition needs a field that the method sets
       }
     }
 
-    /// Null for all keys, and for a key that is known only afterwards.
+    /// Returns the cache key that the annotation affects. Returns null if it affects all keys, or
+    /// if its key is known only after the method has run.
     private @Nullable Object key() {
       var operation = getOperation();
       boolean isClear = operation instanceof CacheEvictOperation evict && evict.isCacheWide();
       try {
         return isClear || operation.getKey().contains(RESULT) ? null : generateKey(null);
       } catch (RuntimeException e) {
-        return null; // Spring evaluates it again, and then reports a mistake
+        return null; // Spring evaluates the key again later, and reports any error then
       }
     }
   }

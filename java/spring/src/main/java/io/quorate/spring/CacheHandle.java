@@ -16,11 +16,12 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 /// Spring's view of a [SharedCache].
 ///
 /// Spring calls `put` both for the result of a load and for a replacement. Only a replacement may
-/// overwrite an eviction. An [AnnotationHandle] knows which of the two a put is, and a
-/// [ManualHandle] does what is right for both.
+/// overwrite an eviction. An [AnnotationHandle] knows which of the two a put is. A [ManualHandle]
+/// cannot know, and behaves in a way that is correct for both.
 ///
-/// Within a transaction, no value is stored: it may be rolled back, or come from a snapshot that is
-/// older than the miss. A put becomes an eviction, and a `putIfAbsent` waits for the commit.
+/// Within a transaction, no value is stored, because the value may be rolled back, or may come from
+/// a database snapshot that is older than the cache miss. A put becomes an eviction, and a
+/// `putIfAbsent` waits for the commit.
 abstract sealed class CacheHandle implements Cache permits AnnotationHandle, ManualHandle {
   final SharedCache<ValueWrapper> cache;
   final AsyncClient threads;
@@ -33,7 +34,7 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   /// The caller's transaction; null if it has none.
   abstract @Nullable CacheTransaction transaction();
 
-  /// Whether a put can only be the result of a load.
+  /// Whether every put through this handle is the result of a load, and never a replacement.
   abstract boolean isLoad();
 
   /// Whether the caller's value is committed, so that other instances may get it.
@@ -43,7 +44,7 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   /// preceded the put, if there is one.
   abstract Runnable storing(String key, ValueWrapper value);
 
-  /// Runs a write, now or before the caller gets its result.
+  /// Runs a cache write, either immediately or at the latest before the caller gets its result.
   ///
   /// @param onFailure passes a failure to the application's handler
   abstract void write(Runnable write, BiConsumer<CacheErrorHandler, RuntimeException> onFailure);
@@ -53,10 +54,10 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
 
   abstract ValueWrapper wrap(@Nullable Object value);
 
-  /// Records a miss, for the put that may follow.
+  /// Records a cache miss, so that a put that follows can be matched with it.
   ///
-  /// @param lookup null within a transaction, or if the lookup has thrown. An error handler may
-  ///   turn that exception into a miss
+  /// @param lookup the lookup that missed; null within a transaction, or if the lookup has thrown
+  ///   an exception, which an error handler may turn into a miss
   /// @param isAsync whether the put may come from any thread
   abstract void onMiss(String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync);
 
@@ -207,7 +208,8 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
       if (loaded.get() != null || accepts(found)) {
         return found;
       }
-      // Another version of the application has stored another type.
+      // The cached value has an unusable type, because another version of the application stored
+      // it. So the value is loaded again.
       var lookup = cache.lookup(key);
       var value = load.get();
       lookup.store(value);
@@ -215,18 +217,19 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
     } catch (RefusedValueException e) {
       var value = loaded.get();
       if (value == null) {
-        throw e; // the loader's own, from another cache
+        throw e; // the loader itself threw this, from its use of another cache
       }
       return value;
     }
   }
 
-  /// A value that the codec refuses is not cached. The codec has logged why.
+  /// Runs a cache write, and ignores the failure if the codec refuses the value. Such a value is
+  /// simply not cached, and the codec has logged why.
   private static void unlessRefused(Runnable write) {
     try {
       write.run();
     } catch (RefusedValueException e) {
-      // The next call loads the value again.
+      // The refused value is not cached, so the next call loads it again.
     }
   }
 

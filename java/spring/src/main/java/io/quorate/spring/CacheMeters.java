@@ -13,8 +13,8 @@ import java.util.function.ToLongFunction;
 final class CacheMeters extends CacheMeterBinder<SharedCache<?>> {
   private final SharedCache<?> cache;
 
-  /// Adds the tags that Spring Boot gives other caches, because Prometheus requires the same tags
-  /// for all meters of one name.
+  /// Creates the meters of a cache, with the tags that Spring Boot gives other caches, because
+  /// Prometheus requires the same tags for all meters of one name.
   CacheMeters(SharedCache<?> cache) {
     super(cache, cache.name(), Tags.of("cache.manager", "quorate", "name", cache.name()));
     this.cache = cache;

@@ -44,7 +44,8 @@ public record CacheProperties(
     boolean failWhenUnavailable,
     @DefaultValue Map<String, Single> caches) {
 
-  /// The levels of [Consistency].
+  /// The consistency levels that a cache can be configured with. They correspond to those of
+  /// [Consistency].
   public enum Level {
     LINEARIZABLE,
     SEQUENTIAL,

@@ -31,8 +31,8 @@ final class CacheTransaction {
   /// The value of a `putIfAbsent`, which waits for the commit.
   private record Addition(ValueWrapper value, Runnable store) {}
 
-  /// A lock is needed because futures write from other threads. It is not a monitor, which would
-  /// pin a virtual thread during each call.
+  /// Guards the state of this transaction, because futures write to it from other threads. It is
+  /// not a monitor, because a monitor would pin a virtual thread during each call to the cluster.
   private final Lock lock = new ReentrantLock();
 
   private final Map<SharedCache<?>, CacheChange> changes = new HashMap<>();
@@ -64,8 +64,11 @@ final class CacheTransaction {
     });
   }
 
-  /// @param transaction null outside a transaction
-  /// @param key null for all keys
+  /// Evicts a key or clears a cache. Within a transaction, the evicted keys stay out of the cache
+  /// until the transaction ends.
+  ///
+  /// @param transaction the caller's transaction, or null if it has none
+  /// @param key the key to evict, or null for all keys
   static void evict(
       @Nullable CacheTransaction transaction, SharedCache<?> cache, @Nullable String key) {
     if (transaction != null && transaction.locked(() -> transaction.change(cache, key))) {
@@ -77,7 +80,8 @@ final class CacheTransaction {
     }
   }
 
-  /// Returns false if the transaction has ended.
+  /// Evicts a key, or all keys if `key` is null, until this transaction ends. Returns false, and
+  /// evicts nothing, if the transaction has already ended.
   private boolean change(SharedCache<?> cache, @Nullable String key) {
     if (hasEnded) {
       return false;
@@ -93,9 +97,9 @@ final class CacheTransaction {
     return true;
   }
 
-  /// Evicts a key whose new value [#put] may store after the end.
+  /// Evicts a key, and notes that [#put] may store its new value after this transaction has ended.
   ///
-  /// @param key null for all keys
+  /// @param key the key to evict, or null for all keys
   void expectPut(SharedCache<?> cache, @Nullable String key) {
     runLocked(() -> changeOf(cache).expectPut(key));
   }
@@ -104,12 +108,14 @@ final class CacheTransaction {
     runLocked(() -> cache.put(key, value, changeOf(cache)));
   }
 
-  /// Whether the transaction has changed the source of a key, so that a hit could hide its write.
+  /// Whether this transaction has changed the data behind a cache key, so that a cache hit could
+  /// hide the transaction's own write.
   boolean covers(SharedCache<?> cache, String key) {
     return locked(() -> changes.containsKey(cache) && changes.get(cache).covers(key));
   }
 
-  /// Plans a store for the commit. Returns the value of an earlier call for the key, if any.
+  /// Schedules the store of a `putIfAbsent` for the commit. Returns the value that an earlier call
+  /// has scheduled for the same key, or null if there is none.
   @Nullable ValueWrapper add(SharedCache<?> cache, String key, ValueWrapper value, Runnable store) {
     var addition = new Addition(value, store);
     var earlier = locked(() -> additions.putIfAbsent(new Entry(cache, key), addition));

@@ -33,17 +33,21 @@ final class CachedTypes implements BeanPostProcessor {
     return byCache.keySet();
   }
 
-  /// The types of a cache by their names. The map grows when a lazy bean is created.
+  /// Returns the types that a cache may hold, keyed by their names. The map grows when a lazy bean
+  /// is created.
   Map<String, ResolvableType> of(String cache) {
     return byCache.computeIfAbsent(cache, name -> new ConcurrentHashMap<>());
   }
 
-  /// @return the instance that stands for this type
+  /// Registers a type that a cache may hold.
+  ///
+  /// @return the canonical instance of this type
   ResolvableType add(String cache, ResolvableType type) {
     return of(cache).computeIfAbsent(type.toString(), name -> type);
   }
 
-  /// The type that a method puts into a cache. A resolver may have chosen that cache only now.
+  /// Returns the type that a method puts into a cache, and registers the type for that cache. The
+  /// registration is needed because a cache resolver may have chosen the cache only now.
   ResolvableType returnedBy(AnnotatedCall.Use use, String cache) {
     if (use.operation() instanceof CacheEvictOperation) {
       return ResolvableType.NONE;
@@ -136,7 +140,8 @@ final class CachedTypes implements BeanPostProcessor {
     return resolved(returned);
   }
 
-  /// Replaces variables, wildcards and primitives by classes, so that equal types have one name.
+  /// Normalizes a type by replacing type variables, wildcards and primitives with classes, so that
+  /// equal types have the same name.
   private static ResolvableType resolved(ResolvableType type) {
     Class<?> raw = ClassUtils.resolvePrimitiveIfNecessary(type.toClass());
     if (!type.hasGenerics() || type.hasUnresolvableGenerics()) {

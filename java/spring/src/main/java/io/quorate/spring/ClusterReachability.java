@@ -8,14 +8,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Whether the cluster serves the client. The client checks that in the background, so a probe of
-/// the application does not hang during an outage.
+/// Tracks whether the cluster currently serves the client. The client checks that in the
+/// background, so a health probe of the application does not hang during an outage.
 final class ClusterReachability implements ConnectionListener, AutoCloseable {
 
-  /// @param details for the health endpoint
+  /// Whether the cluster is reachable, with details.
+  ///
+  /// @param details the details that the health endpoint shows
   record State(boolean isUp, Map<String, Object> details) {}
 
-  /// The client reports the first state within three seconds.
+  /// How long to wait for the first connection state before the cluster counts as down. The client
+  /// itself reports that state within three seconds.
   private static final long FIRST_STATE_SECONDS = 5;
 
   private final QuorateClient client;
@@ -29,7 +32,7 @@ final class ClusterReachability implements ConnectionListener, AutoCloseable {
     this.subscription = client.watchConnection(this);
   }
 
-  /// Waits only until the first state is known.
+  /// Returns the latest connection state. It blocks only until the first state is known.
   State state() {
     return state.join();
   }

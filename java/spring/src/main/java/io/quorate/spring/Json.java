@@ -28,7 +28,8 @@ interface Json {
             + " or define a bean of the type CacheCodecs");
   }
 
-  /// Unknown fields are ignored, because a getter may have no field. Sets keep their order.
+  /// Converts values with Jackson 2. Unknown JSON fields are ignored, because a class may have a
+  /// getter without a matching field. Sets keep their order.
   final class Jackson2 implements Json {
     private final com.fasterxml.jackson.databind.ObjectMapper mapper =
         com.fasterxml.jackson.databind.json.JsonMapper.builder()
@@ -63,7 +64,7 @@ interface Json {
     }
   }
 
-  /// Writes and reads the same as [Jackson2].
+  /// Converts values with Jackson 3, in the same JSON format as [Jackson2].
   final class Jackson3 implements Json {
     private final tools.jackson.databind.ObjectMapper mapper =
         tools.jackson.databind.json.JsonMapper.builder()

@@ -29,7 +29,7 @@ final class JsonValues implements Codec<ValueWrapper> {
           + " @JsonTypeInfo";
   private static final int MAX_REPORTS = 100;
 
-  /// These need no declaration.
+  /// The simple types that any cache may hold, even if no annotated method declares them.
   private static final Map<String, ResolvableType> PLAIN =
       Stream.of(
               String.class,
@@ -48,7 +48,8 @@ final class JsonValues implements Codec<ValueWrapper> {
   private final Json json;
   private final Map<ResolvableType, String> shapes = new ConcurrentHashMap<>();
 
-  /// Each kind of refusal is logged once.
+  /// The kinds of refused values that have been logged already, so that each kind is logged only
+  /// once.
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
   JsonValues(String cache, Map<String, ResolvableType> declared, Json json) {
@@ -97,9 +98,9 @@ final class JsonValues implements Codec<ValueWrapper> {
     return shape.isEmpty() ? "" : SHAPE + shape;
   }
 
-  /// The most specific of the declared types that the value has.
+  /// Returns the most specific type of the value, among the types that are declared for this cache.
   ///
-  /// @param returned what the method declares; null if that is not known
+  /// @param returned the return type that the method declares, or null if that is not known
   private ResolvableType typeOf(Object value, @Nullable ResolvableType returned) {
     var plain = PLAIN.get(value.getClass().getTypeName());
     if (plain != null) {

@@ -20,7 +20,8 @@ import org.springframework.util.ObjectUtils;
 final class KeyTexts {
   private KeyTexts() {}
 
-  /// A plain key is its own text. A key with several parts is a list, such as `["tea","7"]`.
+  /// Returns the text of a cache key. A simple key, such as a string or a number, is represented by
+  /// its own text. A key with several parts is written as a list, such as `["tea","7"]`.
   static String of(Object key) {
     var plain = plain(key);
     return plain == null || plain.startsWith("[") || plain.startsWith("\"") ? part(key) : plain;

@@ -24,7 +24,8 @@ final class LastToClose implements BeanFactoryPostProcessor, DisposableBean {
     }
   }
 
-  /// Actions run in the reverse order.
+  /// Adds an action to run when this bean is destroyed. The actions run in the reverse order of
+  /// their addition.
   void add(Runnable action) {
     actions.addFirst(action);
   }
@@ -32,8 +33,9 @@ final class LastToClose implements BeanFactoryPostProcessor, DisposableBean {
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {}
 
-  /// If the JVM is ending, a job that Spring does not wait for may run until the last moment. The
-  /// client then stays open, and its locks end with the process.
+  /// Runs the registered actions, unless the JVM is exiting. In that case, a job that Spring does
+  /// not wait for may run until the last moment, so the client stays open, and its locks end with
+  /// the process.
   @Override
   public void destroy() {
     if (!isJvmExiting()) {

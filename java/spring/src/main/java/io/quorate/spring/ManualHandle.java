@@ -10,11 +10,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 
-/// A cache that the application calls by itself, and may keep. A put after a miss of the same
-/// thread may be a load or a replacement. Any other put is a replacement.
+/// The view of a cache that the application calls directly instead of through annotations, and may
+/// keep. A put that follows a miss on the same thread may be the result of a load, or a
+/// replacement. Any other put is a replacement.
 final class ManualHandle extends CacheHandle {
-  /// The most misses that are remembered. A limit is needed, because an application need not put
-  /// anything after a miss.
+  /// The maximum number of cache misses that are remembered. A limit is needed, because an
+  /// application need not put anything after a miss.
   private static final int MAX_MISSES = 4096;
 
   private static final int FORGOTTEN_BITS = 1 << 22;
@@ -27,7 +28,10 @@ final class ManualHandle extends CacheHandle {
     }
   }
 
-  /// @param lookup null if it has thrown, or was forgotten
+  /// A remembered cache miss.
+  ///
+  /// @param lookup the lookup that missed, or null if the lookup threw an exception or has been
+  ///   forgotten
   private record Miss(@Nullable CacheLookup<ValueWrapper> lookup) {}
 
   private final Map<Load, Miss> misses = new LinkedHashMap<>();
@@ -59,8 +63,8 @@ final class ManualHandle extends CacheHandle {
     return Thread.currentThread().getId();
   }
 
-  /// Remembers a miss. A further miss of the same key does not replace it, because the load may
-  /// have begun right after the first.
+  /// Remembers a cache miss. A further miss of the same key does not replace the first, because the
+  /// load may have begun right after the first miss.
   @Override
   synchronized void onMiss(
       String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync) {

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 
-/// Adds `null` to the values of a codec, because Spring caches that result too. It is stored as no
-/// bytes. Any other value follows an equals sign.
+/// Wraps a codec so that it also handles `null`, because Spring caches null results too. `null` is
+/// stored as an empty array, and any other value is prefixed with an equals sign.
 record NullableValues(Codec<ValueWrapper> codec) implements Codec<ValueWrapper> {
   private static final byte PRESENT = '=';
 

@@ -16,28 +16,30 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/// The reactive types whose content Spring caches. It does that only if Reactor is present.
+/// Supports the reactive return types whose content Spring caches. Spring does that only if Reactor
+/// is on the class path.
 final class Publishers {
   private static final boolean HAS_REACTOR =
       ClassUtils.isPresent("reactor.core.publisher.Mono", Publishers.class.getClassLoader());
 
   private Publishers() {}
 
-  /// Null if the class is no publisher.
+  /// Returns Spring's reactive adapter for a class, or null if the class is not a publisher.
   static @Nullable ReactiveAdapter adapterOf(Class<?> type) {
     return HAS_REACTOR && !CompletionStage.class.isAssignableFrom(type)
         ? ReactiveAdapterRegistry.getSharedInstance().getAdapter(type)
         : null;
   }
 
-  /// Whether it is a `suspend` function of Kotlin, whose result Spring turns into a `Mono`.
+  /// Whether the method is a `suspend` function of Kotlin, whose result Spring turns into a `Mono`.
   static boolean isSuspending(Method method) {
     int count = method.getParameterCount();
     return count > 0
         && method.getParameterTypes()[count - 1].getName().equals("kotlin.coroutines.Continuation");
   }
 
-  /// Returns a publisher of the same kind that ends only after a future.
+  /// Wraps a publisher in one of the same kind that terminates only after the supplied future has
+  /// completed.
   ///
   /// @param onTransaction receives the transaction of each subscriber that has one
   static Object delayed(
@@ -50,10 +52,11 @@ final class Publishers {
         : WithReactor.delayed(adapter, publisher, onTransaction, future);
   }
 
-  /// The JVM loads this class only if there is an adapter.
+  /// The code that needs Reactor. It is a separate class so that the JVM loads it only if a
+  /// reactive adapter exists, and Reactor is therefore present.
   static final class WithReactor {
-    /// How long the keys stay evicted after a cancellation. A database statement that was sent
-    /// before it may still be committed.
+    /// How long cache keys stay evicted after a subscription is cancelled. A database statement
+    /// that was sent before the cancellation may still be committed.
     private static final Duration AFTER_CANCELLATION = Duration.ofSeconds(10);
 
     private WithReactor() {}
@@ -62,7 +65,8 @@ final class Publishers {
       return Mono.<Void>fromRunnable(work).subscribeOn(Schedulers.boundedElastic());
     }
 
-    /// Returns a publisher of the same kind whose keys are evicted for as long as it runs.
+    /// Wraps a publisher in one of the same kind that keeps the method's cache keys evicted for as
+    /// long as it runs.
     static Object evicting(
         ReactiveAdapter adapter,
         Object publisher,

@@ -35,8 +35,8 @@ public final class QuorateAutoConfiguration {
     return client;
   }
 
-  /// The check of the connection costs a read per second, so this bean is created only if health or
-  /// metrics need it.
+  /// Creates the bean that tracks whether the cluster is reachable. Its check costs one read per
+  /// second, so the bean is lazy, and is created only if health or metrics need it.
   @Bean
   @Lazy
   ClusterReachability quorateConnection(QuorateClient client) {

@@ -26,7 +26,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @EnableConfigurationProperties(CacheProperties.class)
 public final class QuorateCacheAutoConfiguration {
 
-  /// Binds the property for the same reason as [UnlessDisabled].
+  /// Matches if `spring.cache.quorate.enabled` is true. It binds the property as a boolean instead
+  /// of comparing its text, for the same reason as [UnlessDisabled].
   static final class IfEnabled implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -37,7 +37,8 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
     this.codecs = codecs;
   }
 
-  /// Opens the known caches, so that a wrong setting stops the start.
+  /// Opens all known caches at startup, so that a wrong setting makes the application fail to
+  /// start.
   @Override
   public void afterSingletonsInstantiated() {
     getCacheNames().forEach(this::open);
@@ -55,7 +56,8 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
     return new AnnotationHandle(cache, client.async(), use, types.returnedBy(use, name));
   }
 
-  /// The caches that annotations or properties name, and those that were asked for.
+  /// Returns the names of the caches that annotations or properties mention, and of all caches that
+  /// have been requested so far.
   @Override
   public Collection<String> getCacheNames() {
     var names = new TreeSet<>(caches.keySet());
@@ -86,7 +88,7 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
     return new NullableValues(new JsonValues(name, types.of(name), json.obtain()));
   }
 
-  /// Shows each cache to an observer, including those that are opened later.
+  /// Passes each cache to an observer, including the caches that are opened later.
   synchronized void observe(Consumer<SharedCache<?>> observer) {
     observers.add(observer);
     caches.values().forEach(observer);

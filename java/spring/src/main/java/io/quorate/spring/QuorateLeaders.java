@@ -18,8 +18,8 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 /// Stands for election in each role of `quorate.leader-roles`, and with each [Candidate] bean. It
 /// publishes Spring Integration's `OnGrantedEvent` and `OnRevokedEvent`.
 public final class QuorateLeaders implements SmartLifecycle {
-  /// The lifecycle phase of Spring Integration's own leader initiators. It comes after the phase of
-  /// the endpoints that a leader starts.
+  /// The lifecycle phase of this bean, which is that of Spring Integration's own leader initiators.
+  /// It comes after the phase of the endpoints that a leader starts.
   private static final int PHASE = Integer.MAX_VALUE - 1000;
 
   private final List<String> roleNames;
@@ -29,7 +29,10 @@ public final class QuorateLeaders implements SmartLifecycle {
   private volatile Map<String, Role> roles = Map.of();
   private volatile boolean isRunning;
 
-  /// @param candidates is read at the start, so that a candidate may depend on this bean
+  /// Creates the bean that stands for election in the given roles.
+  ///
+  /// @param candidates the candidate beans. They are read only when this bean starts, so that a
+  ///   candidate may depend on this bean
   QuorateLeaders(
       List<String> roleNames,
       Iterable<Candidate> candidates,
@@ -43,15 +46,15 @@ public final class QuorateLeaders implements SmartLifecycle {
 
   /// Whether this instance leads in a role now.
   ///
-  /// @throws IllegalArgumentException if it does not stand for this role
+  /// @throws IllegalArgumentException if this instance does not stand for this role
   public boolean isLeader(String role) {
     return leadership(role).isPresent();
   }
 
-  /// The leadership of a role, for its fencing token and guarded writes; empty unless this instance
-  /// leads. Do not close it.
+  /// Returns the held leadership of a role, for its fencing token and for guarded writes, or
+  /// nothing unless this instance leads. The caller must not close it.
   ///
-  /// @throws IllegalArgumentException if it does not stand for this role
+  /// @throws IllegalArgumentException if this instance does not stand for this role
   public Optional<HeldLock> leadership(String role) {
     if (!isRunning) {
       return Optional.empty();
@@ -86,7 +89,7 @@ public final class QuorateLeaders implements SmartLifecycle {
             "two Candidate beans have the role \"%s\": keep one".formatted(each.getRole()));
       }
     }
-    var id = ManagementFactory.getRuntimeMXBean().getName(); // process and host
+    var id = ManagementFactory.getRuntimeMXBean().getName(); // identifies the process and the host
     roleNames.forEach(name -> all.putIfAbsent(name, new DefaultCandidate(id, name)));
     return all;
   }
@@ -98,8 +101,9 @@ public final class QuorateLeaders implements SmartLifecycle {
     release();
   }
 
-  /// If the context is closing, jobs of a leader may still run. So the leaderships are only revoked
-  /// now, and released when the last bean is destroyed. Spring limits the wait for the listeners.
+  /// Stops leading. If the application context is closing, jobs of a leader may still be running.
+  /// In that case, the leaderships are only revoked now, and are released when the last bean is
+  /// destroyed. Spring limits how long it waits for the listeners.
   @Override
   public void stop(Runnable callback) {
     if (context.isClosed()) {

@@ -24,7 +24,7 @@ import org.apache.commons.logging.LogFactory;
 ///
 /// While a job runs, its key has a lease of `lockAtMostFor`, which is not renewed. Only the end of
 /// that lease frees the lock of a lost instance, so a wrong clock cannot let two jobs overlap. The
-/// clocks of the instances decide for `lockAtLeastFor`, and for a lock that is too short for a
+/// instances' own clocks are used for `lockAtLeastFor`, and for a lock that is too short for a
 /// lease.
 public final class QuorateLockProvider implements ExtensibleLockProvider {
   private static final Log LOG = LogFactory.getLog(QuorateLockProvider.class);
@@ -38,7 +38,9 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     this.client = client.writingOnce().reading(Consistency.linearizable());
   }
 
-  /// @throws QuorateException if the cluster does not answer. The job must not run then
+  /// Tries to take the lock of a job, and returns nothing if the lock is already taken.
+  ///
+  /// @throws QuorateException if the cluster does not answer. The job must not run in that case
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     // The time is taken before the read, because a failover may delay the read. With a later time,
@@ -73,7 +75,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     long lease =
         atMost.compareTo(SHORTEST_LEASE) < 0 ? NO_LEASE : client.leases().grant(atMost).id();
     var put = Put.of(key(configuration), configuration.getLockAtMostUntil().toString());
-    // If the outcome is unknown, the lease stays: it may carry the lock of a job that still runs.
+    // If the commit throws and its outcome is unknown, the lease is not revoked, because it may
+    // carry the lock of a job that still runs.
     var result = client.txn().when(condition).then(put.lease(lease)).commit();
     if (!result.succeeded()) {
       discard(lease);
@@ -111,8 +114,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
               revision);
     }
 
-    /// Also works in a job that a shutdown has interrupted. It does not throw for a lost lock,
-    /// because ShedLock defines `lockAtMostFor` as the regular end of a lock.
+    /// Releases the lock, even in a job that a shutdown has interrupted. It does not throw if the
+    /// lock was already lost, because ShedLock defines `lockAtMostFor` as a regular end of a lock.
     @Override
     protected void doUnlock() {
       boolean wasInterrupted = Thread.interrupted();

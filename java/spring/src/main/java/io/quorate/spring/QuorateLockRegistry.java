@@ -14,8 +14,8 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/// Spring Integration's registry for the locks of [QuorateClient#lock]. The client renews them, so
-/// they do not expire under a holder that reaches the cluster.
+/// Spring Integration's registry for the locks of [QuorateClient#lock]. The client renews these
+/// locks, so a lock does not expire as long as its holder can reach the cluster.
 public final class QuorateLockRegistry implements LockRegistry {
   private static final Log LOG = LogFactory.getLog(QuorateLockRegistry.class);
 
@@ -38,7 +38,10 @@ public final class QuorateLockRegistry implements LockRegistry {
     }
   }
 
-  /// @param lease the time after which others get the lock of a lost instance, in whole seconds
+  /// Creates a registry whose locks are held through `client`.
+  ///
+  /// @param lease the time, in whole seconds, after which other instances can take the lock of a
+  ///   lost instance
   public QuorateLockRegistry(QuorateClient client, Duration lease) {
     this.client = client;
     this.lease = lease;

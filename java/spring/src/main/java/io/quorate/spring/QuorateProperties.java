@@ -102,7 +102,8 @@ public record QuorateProperties(
     return texts.stream().map(String::strip).filter(text -> !text.isEmpty()).toList();
   }
 
-  /// Returns a builder with these settings, for a client that needs further ones.
+  /// Returns a client builder that is configured from these properties, for a client that needs
+  /// further settings.
   public ClientBuilder clientBuilder() {
     if (endpoints.isEmpty()) {
       throw invalid(
@@ -133,12 +134,13 @@ public record QuorateProperties(
     return builder;
   }
 
-  /// Spring Boot reports this exception with the origin of the property, and without a stack trace.
+  /// Creates the exception for an invalid property. Spring Boot reports this type of exception with
+  /// the origin of the property, and without a stack trace.
   private static RuntimeException invalid(String property, @Nullable Object value, String reason) {
     return new InvalidConfigurationPropertyValueException("quorate." + property, value, reason);
   }
 
-  /// Leaves out the password.
+  /// Describes these properties, without the password.
   @Override
   public String toString() {
     return "QuorateProperties[endpoints=%s, group=%s, user=%s]".formatted(endpoints, group, user);

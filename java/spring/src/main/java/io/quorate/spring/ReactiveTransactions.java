@@ -14,13 +14,14 @@ final class ReactiveTransactions {
 
   private ReactiveTransactions() {}
 
-  /// Whether the `@Transactional` of a method lets it write.
+  /// Whether a method has a `@Transactional` that is not read-only.
   static boolean isTransactional(Method method, Class<?> bean) {
     var attribute = ANNOTATIONS.getTransactionAttribute(method, bean);
     return attribute != null && !attribute.isReadOnly();
   }
 
-  /// Empty if the subscriber has no transaction.
+  /// Returns the [CacheTransaction] of the subscriber's reactive transaction. The result is empty
+  /// if the subscriber has no transaction.
   static Mono<CacheTransaction> current() {
     return TransactionSynchronizationManager.forCurrentTransaction()
         .onErrorComplete(NoTransactionException.class)

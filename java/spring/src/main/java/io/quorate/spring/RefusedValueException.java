@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
-/// A value must not be cached: it would not come back from JSON as it is, or is not committed.
+/// Thrown if a value must not be cached, because it would not come back from JSON unchanged, or
+/// because it is not committed.
 final class RefusedValueException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 

@@ -14,8 +14,8 @@ import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 
-/// One [Candidate] in an election. Each grant is followed by one revocation, on the same thread and
-/// before the leadership is released.
+/// Runs one [Candidate] in the election for its role. Each grant of the leadership is followed by
+/// one revocation, on the same thread and before the leadership is released.
 final class Role {
   private static final Log LOG = LogFactory.getLog(QuorateLeaders.class);
 
@@ -44,8 +44,9 @@ final class Role {
     return Optional.ofNullable(term).filter(Term::isLeader).map(each -> each.lock);
   }
 
-  /// If this returns, the client keeps the leadership until [#release]. If it throws, the client
-  /// releases it and joins the election again.
+  /// Runs one term of leadership. If this method returns normally, the client keeps the leadership
+  /// until [#release]. If it throws, the client releases the leadership and joins the election
+  /// again.
   private void lead(HeldLock lock) throws InterruptedException {
     var begun = new Term(lock);
     synchronized (this) {
@@ -63,9 +64,10 @@ final class Role {
     }
   }
 
-  /// Ends the current term. No further one begins.
+  /// Ends the current term of leadership, and prevents further terms.
   ///
-  /// @return completes when the listeners have returned, or at once if one of them calls this
+  /// @return a future that completes when the listeners have returned, or immediately if a listener
+  ///   is the caller
   CompletableFuture<?> revoke() {
     Term last;
     synchronized (this) {
@@ -82,7 +84,7 @@ final class Role {
         : last.revoked;
   }
 
-  /// Lets another instance lead.
+  /// Withdraws from the election, so that another instance can lead.
   void release() {
     var standing = candidacy;
     if (standing != null) {
@@ -90,7 +92,7 @@ final class Role {
     }
   }
 
-  /// One leadership.
+  /// One term of leadership, from its grant to its revocation.
   private final class Term implements Context {
     final HeldLock lock;
     final Thread thread = Thread.currentThread();
@@ -103,14 +105,16 @@ final class Role {
 
     void run() {
       try {
-        // The event comes first, because the candidate may work in this thread until the end.
+        // The event is published before `onGranted` is called, because the candidate may keep
+        // working in this thread until the term ends.
         logFailure(() -> events.publishOnGranted(candidate, this, getRole()));
         candidate.onGranted(this);
         while (isLeader()) {
           Thread.sleep(PAUSE_MILLIS);
         }
       } catch (InterruptedException e) {
-        // The leadership is lost or given up.
+        // The interrupt means that the leadership was lost or given up, which is the normal end of
+        // a term.
       } catch (RuntimeException e) {
         LOG.error("The leader of role \"%s\" has failed and steps down.".formatted(getRole()), e);
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
@@ -122,7 +126,7 @@ final class Role {
     private void end() {
       synchronized (this) {
         isOver = true;
-        Thread.interrupted(); // it was for this term
+        Thread.interrupted(); // clears an interrupt that was meant for this term
       }
       try {
         logFailure(() -> candidate.onRevoked(this));

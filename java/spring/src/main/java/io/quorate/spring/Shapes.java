@@ -41,7 +41,8 @@ final class Shapes {
 
   private final Set<Type> seen = new HashSet<>();
 
-  /// Sorted, because reflection promises no order.
+  /// The lines that describe the shape: classes, fields and annotations. They are sorted, because
+  /// reflection promises no order.
   private final SortedSet<String> facts = new TreeSet<>();
 
   private Shapes() {}
@@ -96,7 +97,8 @@ final class Shapes {
       try {
         visitClass(plain);
       } catch (LinkageError | TypeNotPresentException e) {
-        // A class of a library may mention an optional dependency.
+        // A library's class may refer to an optional dependency that is missing, so the rest of
+        // that class is skipped.
       }
     }
   }
@@ -147,7 +149,8 @@ final class Shapes {
     }
   }
 
-  /// Also visits the classes that an annotation names, such as subtypes.
+  /// Returns the text of an annotation or of one of its values, for the shape. It also adds the
+  /// classes that the annotation names, such as subtypes, to the shape.
   private String describe(Object value) {
     if (value instanceof Annotation annotation) {
       var attributes = new TreeMap<String, String>();

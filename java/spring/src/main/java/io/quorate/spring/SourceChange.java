@@ -16,7 +16,8 @@ import org.springframework.cache.interceptor.CacheOperationInvoker;
 /// Keeps the keys of a method's evictions and puts out of the caches while the method runs. Spring
 /// evicts only afterwards, which is too late for a commit within the method.
 record SourceChange(AnnotatedCall call, List<Key> keys, Supplier<CacheErrorHandler> errors) {
-  /// The thread that completes a future may be an event loop, which must not wait for the cluster.
+  /// The threads that end a change after the method's future has completed. The thread that
+  /// completes the future may be an event loop, which must not wait for the cluster.
   private static final Executor THREADS =
       Executors.newCachedThreadPool(work -> {
         var thread = new Thread(work, "quorate-cache-change");
@@ -24,7 +25,9 @@ record SourceChange(AnnotatedCall call, List<Key> keys, Supplier<CacheErrorHandl
         return thread;
       });
 
-  /// @param key null for all keys
+  /// A cache key that the method evicts or puts.
+  ///
+  /// @param key the key, or null for all keys of the cache
   record Key(Cache cache, SharedCache<?> shared, @Nullable Object key, boolean isPut) {}
 
   @Nullable Object invoke(CacheOperationInvoker invoker, Method method, Class<?> bean) {
@@ -66,7 +69,8 @@ record SourceChange(AnnotatedCall call, List<Key> keys, Supplier<CacheErrorHandl
     }
   }
 
-  /// A failure prevents the change of the source, unless the application's handler ignores it.
+  /// Evicts the method's keys until the given [CacheTransaction] ends. If an eviction fails, the
+  /// source data are not changed, unless the application's error handler ignores the failure.
   private void evict(CacheTransaction until) {
     for (var each : keys) {
       var key = each.key;

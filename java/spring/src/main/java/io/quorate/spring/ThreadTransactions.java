@@ -20,7 +20,8 @@ final class ThreadTransactions {
 
   private ThreadTransactions() {}
 
-  /// Null if this thread has no transaction.
+  /// Returns the [CacheTransaction] of this thread's Spring transaction, or null if the thread has
+  /// no transaction.
   static @Nullable CacheTransaction current() {
     if (!TransactionSynchronizationManager.isActualTransactionActive()
         || !TransactionSynchronizationManager.isSynchronizationActive()) {
@@ -49,15 +50,17 @@ final class ThreadTransactions {
     }
   }
 
-  /// Invokes a method, and tells its call of the transactions that end within it.
+  /// Invokes an annotated method, and notifies its [AnnotatedCall] of the transactions that end
+  /// within the method.
   ///
-  /// @param evict runs before each commit. If it throws, Spring rolls back
+  /// @param evict evicts the method's keys before each commit. If it throws, Spring rolls back
   static @Nullable Object invoke(CacheOperationInvoker method, AnnotatedCall call, Runnable evict) {
     return BindingInterceptor.with(
         INNERMOST, new Invocation(call, evict, INNERMOST.get()), method::invoke);
   }
 
-  /// Lets a bean report its commits and rollbacks to [#invoke], if it is a transaction manager.
+  /// Registers a listener with a bean if the bean is a transaction manager, so that its commits and
+  /// rollbacks are reported to [#invoke].
   static void listenTo(Object bean) {
     if (bean instanceof PlatformTransactionManager
         && bean instanceof ConfigurableTransactionManager manager) {

@@ -25,11 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// `equals` may be missing or may leave fields out. A container may change its class, but not its
 /// kind or its order.
 final class ValueComparison {
-  /// The copy with which each object is being compared. This ends cycles.
+  /// Maps each object that is currently being compared to its copy. This stops the recursion in
+  /// cyclic object graphs.
   private final IdentityHashMap<Object, Object> open = new IdentityHashMap<>();
 
   private ValueComparison() {}
 
+  /// Compares a value with its copy, and describes the first difference.
+  ///
   /// @return the path and the problem, such as `.owner.name would be null`; null if both are equal
   static @Nullable String differenceOf(Object value, @Nullable Object copy) {
     return new ValueComparison().compare(value, copy);
@@ -92,7 +95,9 @@ final class ValueComparison {
     return Shapes.isOfJdk(value.getClass());
   }
 
-  /// Builders and atomic numbers have no `equals`, and the `equals` of a URL asks DNS.
+  /// Whether two simple values are equal. Character sequences, numbers and URLs are compared by
+  /// their text, because string builders and atomic numbers do not override `equals`, and the
+  /// `equals` of a URL asks DNS.
   private static boolean areEqual(Object value, Object copy) {
     return (value instanceof CharSequence || value instanceof Number || value instanceof URL)
         ? value.toString().equals(copy.toString())
@@ -123,7 +128,8 @@ final class ValueComparison {
     return container instanceof SortedMap<?, ?> map ? map.comparator() : null;
   }
 
-  /// Whether the order of a container counts. For an unknown container, it does.
+  /// Whether the order of a container's elements matters in the comparison. For an unknown class of
+  /// container, it is assumed to matter.
   private static boolean isOrdered(Object container) {
     return !isOfJdk(container)
         || List.of(
@@ -139,7 +145,8 @@ final class ValueComparison {
             .anyMatch(type -> type.isInstance(container));
   }
 
-  /// Pairs the elements by their own `equals`, as a hashed container does.
+  /// Whether two containers have the same elements in any order. The elements are paired by their
+  /// own `equals`, as a hashed container would pair them.
   private boolean isPermutation(Object value, Object copy) {
     var unpaired = new LinkedHashMap<@Nullable Object, @Nullable Object>();
     elementsOf(copy).forEach(each -> unpaired.put(identityIn(copy, each), each));

@@ -33,7 +33,8 @@ final class CodeScan {
   private static final List<String> ENTRIES =
       List.of("<init>", "onVersion", "apply", "save", "load");
 
-  /// What makes copies differ, with the calls that show it.
+  /// The kinds of nondeterminism that can make copies of a machine differ, each with the calls that
+  /// indicate it.
   enum Kind {
     STATIC("changes a static field", "Make it an instance field.", ""),
     CLOCK(
@@ -69,7 +70,9 @@ final class CodeScan {
     }
   }
 
-  /// @param place as in a stack trace, so that an IDE links to it
+  /// A line of the machine's code that may be nondeterministic.
+  ///
+  /// @param place the location, formatted as in a stack trace so that an IDE links to it
   private record Finding(Kind kind, String place, String what) {}
 
   private final Class<?> machineClass;
@@ -82,7 +85,8 @@ final class CodeScan {
     ENTRIES.forEach(method -> visit(machineClass, method));
   }
 
-  /// A line break and a line for each finding of these kinds.
+  /// Describes the findings of the given kinds. Each finding has a line of its own, preceded by a
+  /// line break.
   String describe(Kind... kinds) {
     return Stream.of(kinds)
         .flatMap(kind -> findings.stream().filter(each -> each.kind == kind).limit(MAX_SHOWN))
@@ -91,7 +95,8 @@ final class CodeScan {
         .collect(Collectors.joining());
   }
 
-  /// The static fields that the code uses, by their names.
+  /// Returns the current values of the static fields that the machine's code uses, keyed by the
+  /// fields' names.
   Map<String, String> staticValues(Values values) {
     var all = new LinkedHashMap<String, String>();
     statics.forEach(
@@ -99,7 +104,7 @@ final class CodeScan {
     return all;
   }
 
-  /// Visits all methods of this name that a call may reach.
+  /// Scans all methods with this name that a call on `type` may reach.
   private void visit(@Nullable Class<?> type, String method) {
     if (type == null
         || !Values.isBeside(machineClass, type)

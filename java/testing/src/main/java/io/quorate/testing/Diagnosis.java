@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Only a change of the answers or reads counts, because a field that differs may be a harmless
 /// cache. The fields are then compared to show where the change lies.
 final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
-  /// Longer than a tick of the clock, so that a second run sees another time.
+  /// The pause between two runs of the machine. It is longer than a tick of the clock, so that the
+  /// second run sees a different time.
   private static final long PAUSE_NANOS = 20_000_000;
 
   /// How many further runs must agree with the first. Two runs of a machine that uses random
@@ -64,7 +65,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
-  /// Finds the cause of a difference that does not show in every run.
+  /// Finds the cause of a difference between copies that does not appear in every run.
   String causeOfChance(long position) {
     return twoRunsDiffer(position).orElseGet(() -> outsideInfluence(List.of()));
   }
@@ -82,7 +83,8 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     return reference;
   }
 
-  /// The answers to some commands, and then the results of all reads.
+  /// Applies a range of the log's commands, and returns their answers, followed by the results of
+  /// all reads.
   ///
   /// @param between runs before each command and before the reads
   private List<String> resultsOf(
@@ -207,7 +209,8 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
-  /// Finds a field whose loaded value alone changes the results.
+  /// Looks for a field that alone changes the machine's results when it has the value that was
+  /// loaded from the snapshot.
   private Optional<String> fieldThatMatters(Observation observed, int version, byte[] snapshot) {
     Function<Consumer<M>, List<String>> resultsAfter =
         change -> {
@@ -267,8 +270,9 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
-  /// Looks for a field that differs only some commands after a load. A loaded hash table may have
-  /// another capacity, and so get another order later.
+  /// Looks for a field that begins to differ only several commands after a snapshot was loaded. For
+  /// example, a loaded hash table may have a different capacity, and so end up with a different
+  /// order.
   private Optional<String> driftAfterLoad(
       Reference<M, C, A> original,
       Reference<M, C, A> loaded,

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the message of a failed seed: what differs, why, and how to repeat it.
+/// Writes the failure message for a simulation seed: what differs, why, and how to repeat the run.
 final class FailureReport<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private static final Pattern FAILED_COMMAND = Pattern.compile("failed to apply command (\\d+)");
 

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private static final int JAVA = 25;
 
-  /// Reads a machine. It is serializable only so that a second JVM can repeat it.
+  /// A function that reads a part of a machine's state. It is serializable only so that a second
+  /// JVM can repeat the read.
   @FunctionalInterface
   public interface Read<M> extends Serializable {
     @Nullable Object from(M machine);
@@ -67,8 +68,8 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
     return new MachineSimulation<>(type, requireNonNull(source), reads, upgrade);
   }
 
-  /// Adds a read. A fault is found only if it shows in an answer or a read, so let the reads cover
-  /// the whole state.
+  /// Adds a read of the machine's state, whose results are compared between the copies. A bug is
+  /// found only if it shows in an answer or a read, so let the reads cover the whole state.
   public MachineSimulation<M, C, A> reads(Read<M> read) {
     var all = new ArrayList<>(reads);
     all.add(read);
@@ -76,7 +77,7 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
   }
 
   /// Begins with an earlier [version][MachineType#version(int)] of the machine, and upgrades it
-  /// during the faults. Otherwise the machine has its highest version from the start.
+  /// during the faults. Without this call, the machine has its highest version from the start.
   ///
   /// @param oldCommands the source of commands while the machine has the earlier version
   public MachineSimulation<M, C, A> upgradingFrom(
@@ -90,7 +91,8 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
         type, commands, reads, new Upgrade<>(version, requireNonNull(oldCommands)));
   }
 
-  /// Runs the seeds from 1 to `count`, and prints a line for each. Each seed draws its protocol.
+  /// Runs the seeds from 1 to `count`, and prints a line for each. Each seed picks the consensus
+  /// protocol at random.
   public void runSeeds(int count) {
     runSeeds(1, count);
   }

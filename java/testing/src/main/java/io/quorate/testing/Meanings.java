@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// compared. The fields of the originals hold caches, and their texts depend on the time zone or
 /// leave the content out.
 final class Meanings {
-  /// These have no `equals`, but their texts show their content.
+  /// The classes that are compared by their `toString()`, because they do not override `equals` but
+  /// their texts show their content.
   private static final List<Class<?>> SHOWN_BY_TEXT =
       List.of(
           AtomicBoolean.class,
@@ -35,7 +36,7 @@ final class Meanings {
   private Meanings() {}
 
   /// Returns a simpler value with the same meaning; null if there is none.
-  @SuppressWarnings("JavaUtilDate") // users' machines may use it
+  @SuppressWarnings("JavaUtilDate") // users' machines may use `Date`
   static @Nullable Object of(Object value) {
     if (value instanceof Date date) {
       return Instant.ofEpochMilli(date.getTime());
@@ -59,7 +60,8 @@ final class Meanings {
     return bytes;
   }
 
-  /// The user's protobuf is not the one in this jar, so it is called by reflection.
+  /// Returns a simpler equivalent of a protobuf value. The user's protobuf classes are not the ones
+  /// in this jar, so their methods are called by reflection.
   private static @Nullable Object ofProtobuf(Object value) {
     for (var type = value.getClass(); type != null; type = type.getSuperclass()) {
       if (!type.getPackageName().endsWith(".protobuf")) {

@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds the fields in which a value remembers a result, such as its hash code or its size. Such a
-/// field is no part of `equals`, and only constructors and getters assign it.
+/// Finds the fields in which an object caches a computed result, such as its hash code or its size.
+/// Such a field is not used by `equals`, and only constructors and getters assign it.
 final class MemoFields {
   private static final ClassValue<Set<String>> NAMES =
       new ClassValue<>() {

@@ -47,16 +47,21 @@ final class SecondJvm {
   private static final int READ_EVERY = 10;
   private static final int PATIENCE_SECONDS = 120;
 
-  /// How far the clock is shifted. The shift also changes the day of the week and the hour.
+  /// How far the clock of the second JVM is shifted. The shift also changes the day of the week and
+  /// the hour.
   private static final Duration FAR = Duration.ofDays(11_000).plusHours(7);
 
-  /// @param read as in [Observation]
+  /// A result that differs between this JVM and the second one.
+  ///
+  /// @param read which result differs, numbered as in [Observation]
   record Difference(long position, int read, String here, String there) {}
 
   private record Command(String base64, long millis, int version) implements Serializable {}
 
   private record Result(long position, int read, String text) implements Serializable {}
 
+  /// The work that is sent to the second JVM: a log to apply, and the reads to run.
+  ///
   /// @param holder the class whose static field has the machine's type
   /// @param reads an element is null if that read cannot be sent to the other JVM
   private record Job(
@@ -69,7 +74,10 @@ final class SecondJvm {
 
   private SecondJvm() {}
 
-  /// @param notes takes the reason if the comparison is not possible
+  /// Applies the log in a second JVM, and returns a difference from the results in this JVM, if
+  /// there is one.
+  ///
+  /// @param notes receives the reason if the comparison is not possible
   static <M extends Machine<C, A>, C, A extends @Nullable Object> Optional<Difference> compare(
       MachineHistory<M, C, A> history,
       List<Read<M>> reads,
@@ -180,13 +188,14 @@ final class SecondJvm {
         file.toString());
   }
 
-  /// The entry of the Java agent.
+  /// The entry point of the Java agent, which installs the [ShiftedClock].
   public static void premain(@Nullable String options, Instrumentation jvm)
       throws UnmodifiableClassException {
     ShiftedClock.install(jvm);
   }
 
-  /// Replaces the job in a file by its results.
+  /// The entry point of the second JVM. It reads a job from a file, runs it, and overwrites the
+  /// file with the results.
   public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
     var file = Path.of(arguments[0]);
     var job = (Job) read(file);
@@ -198,7 +207,7 @@ final class SecondJvm {
     ShiftedClock.setTo(Instant.ofEpochMilli(job.log.getLast().millis).plus(FAR));
     TimeZone.setDefault(TimeZone.getTimeZone("America/St_Johns"));
     write(file, List.of(early, run(type, job)));
-    System.exit(0); // the machine's libraries may have threads
+    System.exit(0); // exits explicitly, because the machine's libraries may have started threads
   }
 
   @SuppressWarnings("unchecked")

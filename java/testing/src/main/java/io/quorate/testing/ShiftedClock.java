@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A Java agent that shifts the wall clock of the [SecondJvm]. It adds an offset to each result of
 /// `System.currentTimeMillis()`, in the user's classes and in the JDK's classes for dates. The
-/// offset is a system property, because those classes cannot see this one.
+/// offset is kept in a system property, because the JDK's classes cannot see this class.
 final class ShiftedClock implements ClassFileTransformer {
   private static final String OFFSET = "quorate.clock.offset";
   private static final String CLOCK_CALL = "currentTimeMillis";
@@ -49,7 +49,8 @@ final class ShiftedClock implements ClassFileTransformer {
 
   private ShiftedClock() {}
 
-  /// Writes the jar for the option `-javaagent`. The class comes from the class path.
+  /// Writes the jar for the option `-javaagent`. The jar has only a manifest, because the agent's
+  /// class comes from the class path.
   static void writeAgent(Path jar) throws IOException {
     var manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
@@ -87,7 +88,8 @@ final class ShiftedClock implements ClassFileTransformer {
       @Nullable Class<?> redefined,
       @Nullable ProtectionDomain domain,
       byte[] bytes) {
-    // Timers of the JDK must keep the real clock.
+    // Among the JDK's classes, only those for dates are transformed, because the JDK's timers must
+    // keep the real clock.
     boolean isWanted = name != null && (loader != null || DATES_OF_JDK.matcher(name).matches());
     if (!isWanted || !new String(bytes, ISO_8859_1).contains(CLOCK_CALL)) {
       return null;

@@ -11,7 +11,9 @@ import java.util.SplittableRandom;
 final class TimeJumps {
   private static final Instant START = Instant.parse("2020-01-01T00:00:00Z");
 
-  /// @param percent the share of the commands that follow such a jump
+  /// A class of time jumps, with their maximum length.
+  ///
+  /// @param percent the percentage of commands that are preceded by a jump of this class
   private record Kind(int percent, Duration longest) {}
 
   private static final List<Kind> KINDS =

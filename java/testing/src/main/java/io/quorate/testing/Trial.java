@@ -17,7 +17,8 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the seeds of a [MachineSimulation]. From here on, the code needs Java 25.
+/// Runs the seeds of a [MachineSimulation]. Unlike [MachineSimulation], this class and the code
+/// that it calls need Java 25.
 final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private static final int CHUNK_BYTES = 16 << 10;
 
@@ -87,8 +88,9 @@ final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
-  /// Fails if a read throws at any position. A read that throws in all copies alike is no
-  /// difference between them, but it may be a failed assertion of the test.
+  /// Fails if a read throws an exception at any position of the log. A read that throws alike in
+  /// all copies does not count as a difference between them, but it may be a failed assertion of
+  /// the test.
   private void requireReadsToReturn(
       MachineHistory<M, C, A> history, FailureReport<M, C, A> failures) {
     try (var reference = new Reference<>(type, history.subject().firstVersion())) {

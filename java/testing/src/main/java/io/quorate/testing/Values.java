@@ -40,7 +40,8 @@ final class Values {
     this.machineClass = machineClass;
   }
 
-  /// The first thing whose text does not show its content; empty if all texts so far do.
+  /// Describes the first value that could not be compared because its text does not show its
+  /// content. Returns nothing if all values so far could be compared.
   Optional<String> uncomparable() {
     return Optional.ofNullable(uncomparable);
   }
@@ -57,9 +58,9 @@ final class Values {
     return new Writer(false).write(value);
   }
 
-  /// The field of a machine at one moment.
+  /// The value of one field of a machine at one moment, as text.
   ///
-  /// @param ordered its text with the order of sets and maps
+  /// @param ordered the field's text, including the iteration order of sets and maps
   record FieldValue(String content, String ordered, boolean isHashed) {}
 
   /// The fields of a machine at one moment, by their names.
@@ -121,7 +122,9 @@ final class Values {
     return field.getDeclaringClass().getSimpleName() + "." + field.getName();
   }
 
-  /// @param owner null for a static field
+  /// Reads a field by reflection, and returns `"?"` if it is not accessible.
+  ///
+  /// @param owner the object that has the field, or null for a static field
   static @Nullable Object valueOf(Field field, @Nullable Object owner) {
     try {
       field.setAccessible(true);
@@ -226,8 +229,9 @@ final class Values {
       return writeOwn(value, type);
     }
 
-    /// Whether the order of a collection counts. That of a priority queue does not, because it
-    /// iterates in the order of its heap, which depends on its past.
+    /// Whether the order of a collection's elements matters in a comparison. The order of a
+    /// priority queue does not matter, because the queue iterates in the order of its heap, which
+    /// depends on its history.
     private static boolean isOrdered(Collection<?> all) {
       return all instanceof SequencedCollection<?>
           || (all instanceof Queue<?>
@@ -238,8 +242,8 @@ final class Values {
       return overrides(type, "equals", Object.class) && overrides(type, "toString");
     }
 
-    /// Writes an object by its fields. For a value of a library, its own text is used if possible,
-    /// because its fields may be caches.
+    /// Turns an object into text by listing its fields. For an object of a library's class,
+    /// `toString()` is used instead if possible, because its fields may be caches.
     private String writeOwn(Object value, Class<?> type) {
       if (type.isHidden()) {
         return cannotCompare("a function");

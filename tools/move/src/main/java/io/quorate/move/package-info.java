@@ -2,7 +2,7 @@
 /// package uses only those above it:
 ///
 /// - `ports`: the network, the disk, the clock and the stop command
-/// - `calls`: the calls to both sides, and the list of those that etcd may get
+/// - `calls`: the calls to etcd and to Quorate, and the list of calls that may be sent to etcd
 /// - `copy`: `follow` and `compare`
 /// - `checks`: the dry run
 /// - `cutover`: the pause, the end of etcd, and the opening of the group

@@ -21,7 +21,7 @@ final class ArchiveChoice {
               + " id of its cluster. quorate backup list shows the ids.")
   String id = "";
 
-  /// The archives that the option allows.
+  /// Returns the archives whose ids match the option `--cluster`.
   ///
   /// @throws ArchiveException if there is none
   List<Archive> matching(List<Archive> all) throws IOException {
@@ -33,8 +33,8 @@ final class ArchiveChoice {
     return matching;
   }
 
-  /// The only archive that matches. If several do, it fails instead of taking the one with the
-  /// latest time, because a clock may have been wrong.
+  /// Returns the only archive that matches `--cluster`. If several match, it fails instead of
+  /// taking the one with the latest time, because a clock may have been wrong.
   Archive one(List<Archive> all) throws IOException {
     var matching = matching(all);
     if (matching.size() > 1) {
@@ -43,8 +43,8 @@ final class ArchiveChoice {
     return matching.getFirst();
   }
 
-  /// The chosen archive. Without the option, that is the one that `quorate backup run` has written
-  /// last.
+  /// Returns the archive that `--cluster` selects. Without that option, it returns the archive that
+  /// `quorate backup run` has written last.
   Archive current(List<Archive> all) throws IOException {
     var current = id.isBlank() ? Archives.current(all).orElse(null) : null;
     return current == null ? one(all) : current;

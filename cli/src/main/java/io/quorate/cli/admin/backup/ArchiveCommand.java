@@ -33,7 +33,9 @@ abstract class ArchiveCommand extends BaseCommand {
               + " rclone:REMOTE:BUCKET/PATH.")
   String location = "";
 
-  /// @param archives is not empty
+  /// Runs the command on the archives that were found.
+  ///
+  /// @param archives the archives in the directory or bucket; never empty
   /// @return the exit code
   abstract int run(List<Archive> archives) throws IOException;
 
@@ -70,7 +72,9 @@ abstract class ArchiveCommand extends BaseCommand {
     }
   }
 
-  /// @throws UsageException if the operator has to choose
+  /// Converts a failure of an archive to the exception that the command reports.
+  ///
+  /// @throws UsageException if the operator has to choose among several alternatives
   static IOException explained(ArchiveException failure) {
     if (failure.needsChoice()) {
       throw new UsageException(String.valueOf(failure.getMessage()));

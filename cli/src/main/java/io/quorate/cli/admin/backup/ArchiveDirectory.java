@@ -29,14 +29,16 @@ record ArchiveDirectory(Path root) implements ArchiveFiles {
   private static final long FULL_BYTES = 32 << 20;
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /// The most bytes per write, because a channel copies each write into a direct buffer of the same
-  /// size, which its thread keeps.
+  /// The maximum number of bytes per write. Writes are limited because a channel copies each write
+  /// into a direct buffer of the same size, which its thread then keeps.
   private static final int WRITE_BYTES = 1 << 20;
 
   private interface Operation<T> {
     T run() throws IOException;
   }
 
+  /// Lists the archives in a directory.
+  ///
   /// @throws UsageException if there is none
   static List<Archive> archivesIn(Path root) throws IOException {
     List<Archive> archives =

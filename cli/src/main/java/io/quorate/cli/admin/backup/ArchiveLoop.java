@@ -28,7 +28,7 @@ final class ArchiveLoop implements Loop {
     return Math.floorDiv(System.nanoTime(), 1_000_000);
   }
 
-  /// Any thread may call this.
+  /// Schedules an action on the archiver's thread. Any thread may call this method.
   @Override
   public void after(long millis, Runnable action) {
     var _ = thread.schedule(() -> run(action), millis, TimeUnit.MILLISECONDS);
@@ -46,7 +46,7 @@ final class ArchiveLoop implements Loop {
     }
   }
 
-  /// Runs an action, and waits for it.
+  /// Runs an action on the archiver's thread, and waits for it.
   void await(Runnable action) {
     CompletableFuture.runAsync(() -> run(action), thread).join();
   }
@@ -71,7 +71,7 @@ final class ArchiveLoop implements Loop {
     end.complete(why);
   }
 
-  /// Waits until the command cannot continue.
+  /// Waits until the loop has ended because the command cannot continue, and returns the reason.
   Exception awaitEnd() {
     return end.join();
   }

@@ -17,7 +17,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `quorate backup base DIR`.
+/// The command `quorate backup base DIR`, which asks a running backup for a new base and waits
+/// until it is complete.
 @Command(
     name = "base",
     description = {
@@ -30,7 +31,8 @@ import picocli.CommandLine.Parameters;
       "2:wrong usage"
     })
 final class BackupBaseCommand extends BaseCommand {
-  /// How long to wait until `quorate backup run` takes the request. It looks for one each second.
+  /// How long to wait until `quorate backup run` accepts the request for a base. That command looks
+  /// for a request every second.
   private static final Duration ACCEPTANCE = Duration.ofSeconds(10);
 
   private static final Duration POLL = Duration.ofMillis(500);
@@ -64,8 +66,8 @@ final class BackupBaseCommand extends BaseCommand {
 
   private void request(Archive archive, Duration limit) throws IOException, InterruptedException {
     var files = new ArchiveDirectory(directory);
-    // Only a base with a higher number counts, because one that has already begun lacks the latest
-    // writes.
+    // Only a base with a number above the archive's current last number counts, because a base that
+    // has already begun lacks the latest writes.
     long before = Catalog.read(archive).lastNumber();
     var request = archive.name(FileKind.WANTED, 0);
     files.touch(request);

@@ -23,7 +23,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `quorate backup changes DIR KEY`.
+/// The command `quorate backup changes DIR KEY`, which lists the archived puts and deletes of a key
+/// or a range.
 @Command(
     name = "changes",
     description = {
@@ -39,11 +40,12 @@ import picocli.CommandLine.Parameters;
       "2:wrong usage, or there are several archives"
     })
 final class BackupChangesCommand extends ReplayCommand {
-  /// The most rows that the table shows for one revision. It only counts further changes, while
-  /// JSON has all of them.
+  /// The maximum number of rows that the table shows for one revision. The table only counts any
+  /// further changes, while the JSON output lists all of them.
   private static final int ROWS_OF_A_REVISION = 10;
 
-  /// The rows are printed while the replay runs, so the columns have fixed widths.
+  /// The format of a row of the table. The columns have fixed widths, because the rows are printed
+  /// while the replay is still running.
   private static final String ROW = "%-24s  %-48s  %12s  %-6s  %s";
 
   @Parameters(
@@ -84,7 +86,8 @@ final class BackupChangesCommand extends ReplayCommand {
 
   @Override
   int run(List<Archive> archives) throws IOException {
-    // A key may also look like the printed form of another one, so both are searched.
+    // The typed key may be meant literally, or as the printed form of another key (such as base64),
+    // so both keys are searched.
     var keys = List.of(range(key, end), range(unprinted(key), end == null ? null : unprinted(end)));
     var query =
         new Changes.Query(

@@ -40,7 +40,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `quorate backup extract DIR OUT`.
+/// The command `quorate backup extract DIR OUT`, which writes the state of one moment of an archive
+/// as an ordinary backup.
 @Command(
     name = "extract",
     description = {

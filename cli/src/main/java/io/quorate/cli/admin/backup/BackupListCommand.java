@@ -19,7 +19,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `quorate backup list DIR`.
+/// The command `quorate backup list DIR`, which shows which moments of an archive can be restored.
 @Command(
     name = "list",
     description = {
@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
       "2:wrong usage"
     })
 final class BackupListCommand extends ArchiveCommand {
-  /// A time in the archive may be this far ahead of this host's clock before the output points that
-  /// out, because the clocks of two hosts differ.
+  /// How far a time in the archive may be ahead of this host's clock before the output points that
+  /// out. Some tolerance is needed because the clocks of two hosts differ.
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(5);
 
   @Option(

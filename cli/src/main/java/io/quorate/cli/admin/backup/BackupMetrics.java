@@ -35,6 +35,8 @@ final class BackupMetrics {
     this.uploader = uploader;
   }
 
+  /// Starts the HTTP server for the metrics at the given URL.
+  ///
   /// @throws UsageException if the URL cannot be used
   void serve(String flag, String url) {
     var endpoint = Endpoint.parse(flag, url.strip());
@@ -58,8 +60,9 @@ final class BackupMetrics {
     server.start();
   }
 
-  /// The age of a restore point in seconds, by the monotonic clock. It is infinite if this run of
-  /// the command has none yet, because those of an earlier run do not count.
+  /// Returns the age of a restore point in seconds, by the monotonic clock. The age is infinite if
+  /// this run of the command has no restore point yet, because those of an earlier run do not
+  /// count.
   private double ageSeconds(Status.@Nullable End end) {
     return end == null ? Double.POSITIVE_INFINITY : (loop.elapsed() - end.elapsed()) / MILLIS;
   }

@@ -36,7 +36,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `quorate backup run DIR`.
+/// The command `quorate backup run DIR`, which keeps an archive of all groups up to date until it
+/// is stopped.
 @Command(
     name = "run",
     description = {
@@ -183,8 +184,8 @@ final class BackupRunCommand extends BaseCommand {
     }
   }
 
-  /// Creates the directory if necessary. One that has other files but no archive is refused,
-  /// because it is probably the wrong one.
+  /// Creates the archive's directory if necessary. A directory that has other files but no archive
+  /// is refused, because it is probably the wrong one.
   private void prepareDirectory() throws IOException {
     createDirectory();
     var names = new TreeSet<>(new ArchiveDirectory(directory).list().keySet());

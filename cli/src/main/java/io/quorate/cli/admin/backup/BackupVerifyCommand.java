@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `quorate backup verify DIR`.
+/// The command `quorate backup verify DIR`, which checks the files of an archive by replaying them.
 @Command(
     name = "verify",
     description = {
@@ -71,7 +71,8 @@ final class BackupVerifyCommand extends ReplayCommand {
 
   private @Nullable Duration limit;
 
-  /// The last log file that has passed; 0 if the verification has failed.
+  /// The number of the last log file that has passed the verification; 0 if the verification has
+  /// failed.
   private long verifiedFile;
 
   @Override
@@ -148,7 +149,11 @@ final class BackupVerifyCommand extends ReplayCommand {
     return number -> number >= first;
   }
 
-  /// @param now the time at which the files were listed. The replay may have taken hours since
+  /// Checks that the archive's newest moment is within `--max-age`, and returns the problem if it
+  /// is not.
+  ///
+  /// @param now the time at which the files were listed, because the replay may have taken hours
+  ///   since then
   private static Optional<String> checkAge(
       Generation newest, Verification.Result result, long now, Duration limit) {
     long lagMillis =

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a bucket for a replay. A process of rclone for each log file would take longer than the
-/// replay, so it fetches the announced files in batches, into a temporary directory.
+/// Reads an archive in a bucket for a replay. It fetches the announced files in batches into a
+/// temporary directory, because starting an rclone process for each log file would take longer than
+/// the replay.
 final class BucketReader implements ReadableFiles, Closeable {
   private static final int BATCH_FILES = 100;
   private static final long BATCH_BYTES = 256 << 20;
@@ -66,7 +67,8 @@ final class BucketReader implements ReadableFiles, Closeable {
     try {
       bucket.fetch(batch, fetched.path());
     } catch (IOException e) {
-      // A file that has not arrived is read on its own, which gives the error for that file.
+      // The failure of the batch is ignored. A file that has not arrived is later read on its own,
+      // which gives the error for that file.
     }
   }
 

@@ -72,9 +72,9 @@ final class ClientSource implements Source {
         });
   }
 
-  /// Ends the command or reports the failure for a retry. A login that has never worked is a wrong
-  /// setting, which ends the command. One that fails later is retried, because it may be repaired
-  /// in the cluster.
+  /// Handles a failed call: it either ends the command, or reports the failure for a retry. A login
+  /// that has never worked is a wrong setting, which ends the command. A login that fails only
+  /// later is retried, because it may be repaired in the cluster.
   private void onFailure(Exception e, Consumer<String> failed) {
     switch (e) {
       case QuorateException refused when !wasAnswered && WRONG_LOGIN.contains(refused.code()) ->

@@ -25,8 +25,8 @@ final class PassphraseOption {
               + ").")
   @Nullable Path file;
 
-  /// The passphrase, without surrounding white space, because editors and secret stores differ in
-  /// whether they add a line end.
+  /// Returns the passphrase without surrounding white space, because editors and secret stores
+  /// differ in whether they add a line end.
   String value() throws IOException {
     var text = (file == null ? System.getenv().getOrDefault(VARIABLE, "") : read(file)).strip();
     if (text.isEmpty()) {

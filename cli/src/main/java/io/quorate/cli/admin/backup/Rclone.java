@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A bucket that the program `rclone` reaches. Its backend `crypt` encrypts the names and contents
-/// of all files.
+/// A bucket that is accessed through the program `rclone`. rclone's backend `crypt` encrypts the
+/// names and contents of all files.
 final class Rclone implements ReadableFiles {
   static final String SCHEME = "rclone:";
 
@@ -49,7 +49,9 @@ final class Rclone implements ReadableFiles {
   private final String remote;
   private final Map<String, String> settings = new TreeMap<>();
 
-  /// @param location [#SCHEME], and a remote of rclone with its path
+  /// Configures rclone for an encrypted bucket.
+  ///
+  /// @param location the prefix [#SCHEME], followed by a remote of rclone with its path
   /// @throws UsageException if rclone is missing
   Rclone(String location, String passphrase) throws IOException {
     this.location = location;
@@ -88,7 +90,7 @@ final class Rclone implements ReadableFiles {
     return new BufferedInputStream(new Download(call, name));
   }
 
-  /// Fetches several files side by side.
+  /// Downloads several files in parallel into a local directory.
   void fetch(List<String> names, Path directory) throws IOException {
     run(
         "read",
@@ -102,8 +104,9 @@ final class Rclone implements ReadableFiles {
         directory.toAbsolutePath().toString());
   }
 
-  /// Whether an interrupted [#upload] leaves the old file. Object storage shows only whole objects,
-  /// and where a partial file would show, rclone uploads under another name and renames it.
+  /// Whether the remote replaces files atomically, so that an interrupted [#upload] leaves the old
+  /// file intact. Object storage shows only whole objects. On other storage, where a partial file
+  /// would be visible, rclone must be able to upload under another name and then rename the file.
   boolean replacesAtomically() throws IOException {
     var answer = run("use", List.of(), "backend", "features", remote);
     var features = JsonParser.parseString(answer).getAsJsonObject().getAsJsonObject("Features");
@@ -111,7 +114,8 @@ final class Rclone implements ReadableFiles {
     return has.test("BucketBased") || (has.test("PartialUploads") && has.test("Move"));
   }
 
-  /// Uploads a file that no longer changes. The retention may delete it meanwhile.
+  /// Uploads a file that no longer changes. The retention policy may delete the local file during
+  /// the upload.
   void upload(Path file, String name) throws IOException {
     run(
         "write " + name + " to",
@@ -127,7 +131,9 @@ final class Rclone implements ReadableFiles {
     run("delete files in", names, "delete", "--files-from=-", ROOT);
   }
 
-  /// @param lines its input
+  /// Runs rclone, and waits until it has succeeded.
+  ///
+  /// @param lines the lines for rclone's standard input
   /// @return what the command has printed
   private String run(String verb, List<String> lines, String... arguments) throws IOException {
     try (var call = new Call(verb, arguments)) {
@@ -136,7 +142,7 @@ final class Rclone implements ReadableFiles {
           in.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         }
       } catch (IOException e) {
-        call.awaitSuccess(); // Its own error says more than a broken pipe.
+        call.awaitSuccess(); // rclone's own error says more than a broken pipe.
         throw e;
       }
       var out = new String(call.process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -180,7 +186,7 @@ final class Rclone implements ReadableFiles {
                   : text;
         }
       } catch (IOException e) {
-        // The process was ended.
+        // Reading rclone's error output fails if the process was ended, which needs no handling.
       }
     }
 
@@ -208,7 +214,8 @@ final class Rclone implements ReadableFiles {
     }
   }
 
-  /// The output of a call. A failure must not look like the end of the file.
+  /// The content of a file, read from the output of an rclone process. At the end of the output, it
+  /// checks that rclone has succeeded, because a failure must not look like the end of the file.
   private final class Download extends InputStream {
     private final Call call;
     private final String name;
@@ -230,7 +237,8 @@ final class Rclone implements ReadableFiles {
       int count = call.process.getInputStream().read(bytes, offset, length);
       if (count < 0) {
         call.awaitSuccess();
-        // In object storage, rclone takes a missing file for an empty directory, and succeeds.
+        // In object storage, rclone treats a missing file as an empty directory, and succeeds. So
+        // an empty download is checked against the listing.
         if (!exists && !list().containsKey(name)) {
           throw new UnreadableException("it does not exist in " + location);
         }

@@ -17,7 +17,9 @@ final class RocksWorkspace implements Workspace {
   private final WorkQueue work = new WorkQueue();
   private final KvStores stores;
 
-  /// @param parent gets the temporary directory
+  /// Creates empty RocksDB stores for a replay.
+  ///
+  /// @param parent the directory in which the temporary directory is created
   RocksWorkspace(Path parent) {
     directory = new TemporaryDirectory(parent);
     engines = new RocksEngines(directory.path().resolve("store"));

@@ -8,12 +8,14 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// A directory for a replay, which is also deleted at Ctrl-C.
+/// A temporary directory for a replay. It is deleted when it is closed, and also after Ctrl-C.
 final class TemporaryDirectory implements Closeable {
   private final ScratchDirectory scratch;
   private final Thread atExit = new Thread(this::deleteAtExit);
 
-  /// @param parent gets the directory
+  /// Creates a temporary directory.
+  ///
+  /// @param parent the directory in which it is created
   TemporaryDirectory(Path parent) {
     try {
       scratch = new ScratchDirectory(parent, "quorate-replay-");

@@ -42,7 +42,9 @@ final class TypedTime {
 
   private TypedTime() {}
 
-  /// @param flag names the option in the error
+  /// Parses a duration such as `90m`, which must be at least `least`.
+  ///
+  /// @param flag the name of the option, for the error message
   static Duration duration(String flag, String text, Duration least) {
     return durationOf(normalized(text))
         .filter(duration -> duration.compareTo(least) >= 0)
@@ -79,8 +81,11 @@ final class TypedTime {
     return isValid ? Optional.of(Duration.ofMillis(Math.round(millis))) : Optional.empty();
   }
 
-  /// @param clock gives the present, and the zone of a time without one
-  /// @param notes takes a line that says how the text was understood, unless the text has its zone
+  /// Parses a point in time, which may be absolute, or relative such as `10m ago`.
+  ///
+  /// @param clock supplies the current time, and the time zone for a text that names none
+  /// @param notes receives a line that says how the text was understood, unless the text names its
+  ///   time zone
   /// @return milliseconds since 1970
   static long moment(String flag, String typed, Clock clock, Consumer<String> notes) {
     var text = normalized(typed);
@@ -111,7 +116,7 @@ final class TypedTime {
         return millis;
       }
     } catch (DateTimeException e) {
-      // Reported below.
+      // An invalid date or time is reported by the usage error below.
     }
     throw UsageException.mustBe(flag, "a time, " + FORMS, typed);
   }

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 
-/// The bucket of `quorate backup run`. rclone gets each upload as a file, because it would take the
-/// end of a broken pipe for the end of the content, and would write a stream in place.
+/// The bucket to which `quorate backup run` uploads. Each upload is passed to rclone as a file
+/// instead of a stream, because rclone would mistake a broken pipe for the end of the content, and
+/// would write a stream in place instead of atomically.
 final class UploadBucket implements Bucket {
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -20,7 +21,9 @@ final class UploadBucket implements Bucket {
   private final Path directory;
   private volatile boolean isSuitable;
 
-  /// @param directory has the archive
+  /// Creates the bucket for the upload of one archive directory.
+  ///
+  /// @param directory the local directory that holds the archive
   UploadBucket(Rclone remote, Path directory, List<Risk> accepted) {
     this.remote = remote;
     this.directory = directory;

@@ -24,6 +24,8 @@ final class Uploader {
   private static final long WARNING_MILLIS = 60_000;
 
   private interface Step {
+    /// Runs one step of the upload.
+    ///
     /// @return whether the next step may follow without a pause
     boolean run() throws IOException;
   }
@@ -82,7 +84,8 @@ final class Uploader {
     }
   }
 
-  /// Uploads the last restore points of a command that stops, if that takes little time.
+  /// Uploads the last restore points when the command stops, but waits only briefly for that
+  /// upload.
   void finish() throws InterruptedException {
     var last = new FutureTask<>(this::sendLog);
     Thread.ofPlatform().daemon().start(last);
@@ -92,8 +95,8 @@ final class Uploader {
       loop.warn(
           "the newest restore points are not uploaded. The next start of the command uploads them");
     }
-    // The child processes are ended, because an upload that outlived this command could replace a
-    // newer one of the next command.
+    // The rclone child processes are ended, because an upload that outlived this command could
+    // overwrite a newer upload by the next command.
     ProcessHandle.current().children().forEach(ProcessHandle::destroy);
   }
 

@@ -10,9 +10,12 @@ import io.quorate.server.config.UsageException;
 
 /// Packs each frame with Zstandard.
 final class ZstdCompression implements Compression {
-  /// The fastest usual level, because the command may share its host with a node.
+  /// The compression level. It is the fastest of the usual levels, because the command may share
+  /// its host with a node.
   private static final int LEVEL = 1;
 
+  /// Loads the native library of Zstandard.
+  ///
   /// @throws UsageException if the library cannot be loaded
   ZstdCompression() {
     try {

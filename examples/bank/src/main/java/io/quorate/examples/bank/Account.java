@@ -13,7 +13,8 @@ public record Account(String branch, String owner) {
     owner = name("an owner", owner);
   }
 
-  /// Names that look the same are the same: without spaces around them, and in one Unicode form.
+  /// Validates and normalizes a name, so that names that look the same are equal: it strips
+  /// surrounding spaces, and converts the name to one Unicode form.
   static String name(String what, String typed) {
     var name = Normalizer.normalize(typed.strip(), Normalizer.Form.NFC);
     if (!name.matches("[^/\\p{Cntrl}]{1,100}")) {
@@ -23,7 +24,7 @@ public record Account(String branch, String owner) {
     return name;
   }
 
-  /// Reads the form `berlin/ada`.
+  /// Parses an account in the form `BRANCH/OWNER`, such as `berlin/ada`.
   public static Account parse(String text) {
     var parts = text.split("/", 2);
     if (parts.length < 2 || parts[0].isBlank() || parts[1].isBlank()) {
@@ -32,7 +33,8 @@ public record Account(String branch, String owner) {
     return new Account(parts[0], parts[1]);
   }
 
-  /// The money that a branch has paid out, less what was paid in. It is usually below zero.
+  /// Returns the cash account of a branch. Its balance is the money that the branch has paid out,
+  /// minus what was paid in, and is usually below zero.
   public static Account cash(String branch) {
     return new Account(branch, CASH);
   }
@@ -45,7 +47,7 @@ public record Account(String branch, String owner) {
     return "balance/" + owner;
   }
 
-  /// The prefix of the keys of its statement.
+  /// Returns the common prefix of the keys that hold the entries of this account's statement.
   String entries() {
     return "entry/%s/".formatted(owner);
   }

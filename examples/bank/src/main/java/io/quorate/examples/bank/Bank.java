@@ -77,7 +77,7 @@ public final class Bank {
   /// Moves money between two accounts. A repeated call with the same reference changes nothing, so
   /// a program may repeat a payment whose outcome it does not know.
   ///
-  /// @param reference chosen by the payer, such as the number of an invoice
+  /// @param reference an identifier that the payer chooses, such as the number of an invoice
   /// @return false if the payment had been made before
   public boolean pay(String reference, Account from, Account to, long cents) {
     if (cents <= 0) {
@@ -165,7 +165,7 @@ public final class Bank {
     return transaction.get(KeyRange.prefix(ByteSequence.of(prefix)));
   }
 
-  /// What follows the prefix in a key.
+  /// Returns the part of a key that follows the prefix.
   private static String suffix(KeyValue found, String prefix) {
     return found.key().toString().substring(prefix.length());
   }

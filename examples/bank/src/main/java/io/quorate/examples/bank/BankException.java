@@ -1,6 +1,6 @@
 package io.quorate.examples.bank;
 
-/// Something that the bank refuses. Nothing has changed.
+/// Thrown if the bank refuses an operation. The operation has changed nothing.
 public final class BankException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

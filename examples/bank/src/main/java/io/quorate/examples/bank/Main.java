@@ -54,8 +54,8 @@ public final class Main {
     }
   }
 
-  /// Connects to the cluster that the variable names. All keys get a prefix, so that they do not
-  /// mix with the keys of other programs.
+  /// Connects to the cluster that the environment variable `QUORATE_ENDPOINTS` names. All keys get
+  /// a prefix, so that they do not mix with the keys of other programs.
   private static QuorateClient connect() {
     var named = System.getenv().getOrDefault("QUORATE_ENDPOINTS", "").strip().split("[\\s,]+");
     return QuorateClient.builder()
@@ -66,7 +66,7 @@ public final class Main {
 
   /// Runs a command.
   ///
-  /// @return false if it is not one
+  /// @return false if the arguments are not a known command
   private boolean run(String... command) {
     var arguments = Arrays.asList(command).subList(1, command.length);
     switch (command[0] + " " + arguments.size()) {
@@ -162,7 +162,7 @@ public final class Main {
     }
   }
 
-  /// Eight clients pay as fast as they can, while a node stops.
+  /// Lets eight clients make random payments as fast as they can, while one node is stopped.
   private void payAtRandom(EmbeddedCluster cluster) throws InterruptedException {
     var accounts = new ArrayList<Account>();
     for (int i = 0; i < 30; i++) {

@@ -2,7 +2,7 @@ package io.quorate.examples.bank;
 
 import java.math.BigDecimal;
 
-/// Amounts in cents, which are exact.
+/// Parses and formats amounts of money. They are kept in cents, so that they are exact.
 final class Money {
   private Money() {}
 

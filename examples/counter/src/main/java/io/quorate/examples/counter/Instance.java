@@ -13,7 +13,8 @@ record Instance(EmbeddedNode node, QuorateClient quorate, Replicated<Counter, Lo
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /// Returns when the node serves requests, and the copy has caught up.
+  /// Creates the instance for a node, and waits until the node serves requests and the copy of the
+  /// counter has caught up.
   static Instance on(EmbeddedNode node) {
     if (!node.awaitReady(PATIENCE)) {
       throw new IllegalStateException(
@@ -23,7 +24,8 @@ record Instance(EmbeddedNode node, QuorateClient quorate, Replicated<Counter, Lo
     return new Instance(node, quorate, quorate.replicate(GROUP, "paxos", Counter.TYPE));
   }
 
-  /// Includes all commands that any instance has seen answered.
+  /// Reads the counter. The value includes every command whose answer any instance has already
+  /// received.
   long value() {
     return visits.read(counter -> counter.value);
   }

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Runs three instances in this JVM. They count together, while one of them stops and returns.
+/// Runs three instances in this JVM. They increment a shared counter, while one of them stops and
+/// starts again.
 public final class Main {
   static final List<String> NAMES = List.of("anna", "bert", "cleo");
 
@@ -25,7 +26,8 @@ public final class Main {
       show(nodes, System.out);
       System.exit(0);
     } catch (RuntimeException e) {
-      if (!nodes.isClosed()) { // after Ctrl-C, the calls fail as expected
+      if (!nodes.isClosed()) {
+        // after Ctrl-C, failed calls are expected, and not reported
         e.printStackTrace();
         System.exit(1);
       }

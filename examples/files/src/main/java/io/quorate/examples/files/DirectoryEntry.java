@@ -19,7 +19,8 @@ public record DirectoryEntry(
     return new DirectoryEntry(newName, isDirectory, id, size, changed);
   }
 
-  /// The stored text. The name is not part of it, but of the key.
+  /// Encodes this entry as the text that is stored. The entry's name is not in the text, because it
+  /// is a part of the key.
   String encode() {
     return "%s %s %s %s".formatted(isDirectory ? "directory" : "file", id, size, changed);
   }

@@ -1,6 +1,6 @@
 package io.quorate.examples.files;
 
-/// An operation that the file system refuses. Nothing has changed.
+/// Thrown if the file system refuses an operation. The operation has changed nothing.
 public final class FileException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -38,10 +38,12 @@ import java.util.function.Function;
 /// | `unused/FILE` | marks content that no directory lists |
 /// | `upload/FILE` | exists while a client is writing this content |
 public final class FileSystem {
-  /// A request has at most 1.5 MiB.
+  /// The size of a chunk of a file's content. A chunk must fit into one request, which has at most
+  /// 1.5 MiB.
   static final int CHUNK_BYTES = 1 << 20;
 
-  /// The lease of an upload. A client that is cut off for longer has to begin its upload again.
+  /// The time to live of an upload's lease. A client that is cut off for longer has to begin its
+  /// upload again.
   private static final int UPLOAD_SECONDS = 30;
 
   private static final int PAGE = 1_000;
@@ -78,7 +80,7 @@ public final class FileSystem {
     }
   }
 
-  /// Returns a file or directory.
+  /// Returns the entry of the file or directory at a path.
   public DirectoryEntry entry(String path) {
     return existing(new Snapshot()::get, names(path));
   }
@@ -95,13 +97,15 @@ public final class FileSystem {
     });
   }
 
-  /// Stores a file, or a new version of it. Others see it when all of it is stored.
+  /// Stores a file, or a new version of it. Other clients see the file only when all of it is
+  /// stored.
   ///
-  /// @param path the file, or a directory for it
-  /// @param name the name of the file in that directory
+  /// @param path the path of the file, or of the directory to put it in
+  /// @param name the name that the file gets if `path` is a directory
   public void write(String path, String name, InputStream content) throws IOException {
     var now = new Snapshot();
-    parent(now::get, destination(now::get, path, name)); // fails before a long upload
+    // checks the path first, to fail before a long upload
+    parent(now::get, destination(now::get, path, name));
     deleteUnused();
     var id = newId();
     var lease = quorate.leases().grant(UPLOAD_SECONDS, 0);
@@ -127,7 +131,8 @@ public final class FileSystem {
     deleteUnused();
   }
 
-  /// Stores the chunks while the upload is valid, so that [#deleteUnused] leaves none behind.
+  /// Stores the content in chunks, and returns its size. A chunk is stored only while the upload's
+  /// key still exists, so that no chunk is left behind after [#deleteUnused].
   private long upload(String id, InputStream content) throws IOException {
     long size = 0;
     while (true) {
@@ -149,7 +154,8 @@ public final class FileSystem {
             .formatted(UPLOAD_SECONDS));
   }
 
-  /// Copies a file to a stream. It is one version, even if the file is replaced meanwhile.
+  /// Copies a file to a stream. The copy is one consistent version, even if the file is replaced
+  /// meanwhile.
   public void read(String path, OutputStream copy) throws IOException {
     var snapshot = new Snapshot();
     var file = existing(snapshot::get, names(path));
@@ -162,8 +168,8 @@ public final class FileSystem {
     }
   }
 
-  /// Moves a file or directory with all that it contains, in one step. It replaces a file, and is
-  /// moved into a directory.
+  /// Moves a file or directory with all that it contains, in one step. If the target is a file,
+  /// that file is replaced. If the target is a directory, the source is moved into it.
   public void move(String from, String to) {
     var source = names(from);
     quorate.atomically(transaction -> {
@@ -212,8 +218,8 @@ public final class FileSystem {
       var id = each.key().toString().substring("unused/".length());
       var chunks = Delete.of(KeyRange.prefix(key("chunk", id, "")));
       var mark = Delete.of(KeyRange.single(each.key()));
-      // The mark `unused` is checked again, because the upload may have been completed since the
-      // query. A completed upload has removed its mark.
+      // The `unused` key is checked again, because the upload may have been completed since the
+      // query. A completed upload has removed that key.
       when(List.of(exists("unused", id), isMissing("upload", id)), List.of(chunks, mark));
     }
   }
@@ -230,7 +236,7 @@ public final class FileSystem {
     return new Comparison.OfNumber(key(kind, id), Field.VERSION, Relation.EQUAL, 0);
   }
 
-  // Paths
+  // The methods below parse and resolve paths.
 
   private static List<String> names(String path) {
     if (path.isEmpty()) {
@@ -276,7 +282,7 @@ public final class FileSystem {
         .orElseThrow(() -> new FileException("/" + String.join("/", names) + " does not exist"));
   }
 
-  /// The directory in which the last name of a path is.
+  /// Returns the parent directory of a path.
   private static DirectoryEntry parent(
       Function<ByteSequence, Optional<KeyValue>> keys, List<String> names) {
     if (names.isEmpty()) {
@@ -289,7 +295,8 @@ public final class FileSystem {
     return parent;
   }
 
-  /// Adds a name to a path that is a directory. A path that ends with a slash must be one.
+  /// Returns the destination of a file. If `path` is a directory, `name` is appended to it. A path
+  /// that ends with a slash must be a directory.
   private static List<String> destination(
       Function<ByteSequence, Optional<KeyValue>> keys, String path, String name) {
     var names = names(path);
@@ -319,7 +326,7 @@ public final class FileSystem {
     transaction.put(Put.of(entryKey(parent, entry.name()), ByteSequence.of(entry.encode())));
   }
 
-  // Keys
+  // The methods below build the keys under which files and directories are stored.
 
   private static String newId() {
     return UUID.randomUUID().toString();
@@ -337,7 +344,8 @@ public final class FileSystem {
     return key("chunk", id, Long.toString(number));
   }
 
-  /// Reads keys as they were at the first read, while others write.
+  /// A consistent view of the keys. All its reads use the revision of the first read, even while
+  /// other clients write.
   private final class Snapshot {
     private long revision;
 

@@ -60,8 +60,8 @@ public final class Main {
     }
   }
 
-  /// Connects to the cluster that the variable names. All keys get a prefix, so that they do not
-  /// mix with the keys of other programs.
+  /// Connects to the cluster that the environment variable `QUORATE_ENDPOINTS` names. All keys get
+  /// a prefix, so that they do not mix with the keys of other programs.
   private static QuorateClient connect() {
     var named = System.getenv().getOrDefault("QUORATE_ENDPOINTS", "").strip().split("[\\s,]+");
     return QuorateClient.builder()
@@ -72,7 +72,7 @@ public final class Main {
 
   /// Runs a command.
   ///
-  /// @return false if it is not one
+  /// @return false if the arguments are not a known command
   private boolean run(String... command) throws IOException {
     var arguments = Arrays.asList(command).subList(1, command.length);
     switch (command[0] + " " + arguments.size()) {
@@ -111,7 +111,7 @@ public final class Main {
   }
 
   private void get(String path, Path local) throws IOException {
-    var file = files.entry(path); // fails before the local file is changed
+    var file = files.entry(path); // fails for a missing file before the local file is changed
     var target = Files.isDirectory(local) ? local.resolve(file.name()) : local;
     try (var copy = new BufferedOutputStream(Files.newOutputStream(target))) {
       files.read(path, copy);

@@ -31,15 +31,17 @@ public final class Hdfs {
   private final Map<String, NameNode> nameNodes = new ConcurrentHashMap<>();
   private final FileSystem files;
 
+  /// Starts HDFS in this process, with Quorate in the place of ZooKeeper.
+  ///
   /// @param zooKeeper the addresses at which Quorate serves ZooKeeper's clients
-  /// @param directory for the data of all nodes
+  /// @param directory the directory for the data of all HDFS nodes
   /// @param settings further settings of Hadoop, such as `ha.zookeeper.acl`
   public Hdfs(String zooKeeper, java.nio.file.Path directory, Map<String, String> settings)
       throws Exception {
     this.directory = directory;
     settings.forEach(shared::set);
     DefaultMetricsSystem.setMiniClusterMode(true);
-    // This is the only setting that concerns Quorate.
+    // The address of ZooKeeper is the only setting of HDFS that concerns Quorate.
     shared.set("ha.zookeeper.quorum", zooKeeper);
     configureFailover();
     configureStorage();
@@ -72,7 +74,8 @@ public final class Hdfs {
     }
   }
 
-  /// A real cluster shares its edits through journal nodes instead of a directory.
+  /// Configures where HDFS stores its data. The name nodes share their edit log through a directory
+  /// here, whereas a real cluster uses journal nodes.
   private void configureStorage() throws IOException {
     shared.set("dfs.namenode.shared.edits.dir", uriOf("edits"));
     shared.set("dfs.datanode.data.dir", uriOf("blocks"));

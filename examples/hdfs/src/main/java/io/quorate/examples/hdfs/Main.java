@@ -12,6 +12,8 @@ public final class Main {
 
   private Main() {}
 
+  /// Runs the HDFS example.
+  ///
   /// @param arguments the path of the command `quorate`
   public static void main(String[] arguments) throws Exception {
     var directory = Files.createTempDirectory("quorate-hdfs-");

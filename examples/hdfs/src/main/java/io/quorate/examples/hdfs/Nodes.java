@@ -21,7 +21,9 @@ final class Nodes {
   private final List<Node> nodes = new ArrayList<>();
   private final List<Process> processes = new ArrayList<>();
 
-  /// @param quorate the path of the command
+  /// Chooses the ports of three nodes.
+  ///
+  /// @param quorate the path of the `quorate` command
   Nodes(String quorate, Path directory) throws IOException {
     this.quorate = quorate;
     this.directory = directory;
@@ -65,7 +67,8 @@ final class Nodes {
         .start();
   }
 
-  /// Fails until the nodes are ready.
+  /// Tries to create the group for HDFS, and returns whether that worked. It fails until the nodes
+  /// are ready.
   boolean createGroup() throws IOException, InterruptedException {
     return run("create", "group", "create", GROUP, "--endpoints=" + url(nodes.get(0).clientPort))
             .waitFor()
@@ -79,7 +82,7 @@ final class Nodes {
         .collect(Collectors.joining(","));
   }
 
-  /// Asks each node as ZooKeeper's own scripts do.
+  /// Finds the leader by sending `srvr` to each node, as ZooKeeper's own scripts do.
   Optional<Node> leader() {
     return nodes.stream().filter(node -> ask(node, "srvr").contains("Mode: leader")).findAny();
   }

@@ -69,14 +69,15 @@ final class Instances {
     return up.containsAll(processes.keySet());
   }
 
-  /// How often an instance has done the work of another.
+  /// Returns how often an instance has repeated work that another instance had already done.
   int duplicates() {
     return duplicates.get();
   }
 
-  /// Waits until an instance prints a line with this beginning, after this call.
+  /// Waits until an instance prints a line that starts with `beginning`. Lines that were printed
+  /// before this call are ignored.
   ///
-  /// @return its name
+  /// @return the name of that instance
   String await(String beginning, Duration limit) throws InterruptedException, TimeoutException {
     lines.clear();
     long end = System.nanoTime() + limit.toNanos();
@@ -90,7 +91,8 @@ final class Instances {
     }
   }
 
-  /// Sends SIGKILL, or SIGTERM. `Process.destroy` would also close the instance's output.
+  /// Ends an instance with SIGKILL or SIGTERM. It signals the process handle, because
+  /// `Process.destroy` would also close the instance's output.
   void end(String name, boolean byForce) throws InterruptedException {
     var process = processes.remove(name);
     if (byForce) {

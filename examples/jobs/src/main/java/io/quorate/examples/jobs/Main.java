@@ -18,11 +18,14 @@ import org.springframework.util.FileSystemUtils;
 public final class Main {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /// The logs of the nodes are needed after a failure.
+  /// Whether the temporary files are kept at the end. They are kept after a failure, because the
+  /// logs of the nodes are then needed.
   private static volatile boolean keepsFiles;
 
   private Main() {}
 
+  /// Runs the jobs example.
+  ///
   /// @param arguments the path of the command `quorate`
   public static void main(String[] arguments) throws IOException, InterruptedException {
     if (arguments.length != 1 || !Files.isExecutable(Path.of(arguments[0]))) {
@@ -78,7 +81,7 @@ public final class Main {
     instances.await("wrote", PATIENCE);
   }
 
-  /// Each report must begin where the one before it ends.
+  /// Checks that the reports have no gaps: each report must begin where the previous one ends.
   private static boolean check(Nodes nodes, Instances instances) {
     try (var quorate =
         QuorateClient.builder().endpoints(nodes.endpoints()).retryFor(PATIENCE).build()) {

@@ -25,7 +25,9 @@ final class Nodes {
   private final Map<String, Node> nodes = new TreeMap<>();
   private final Map<String, Process> processes = new TreeMap<>();
 
-  /// @param command the path of `quorate`
+  /// Starts three nodes.
+  ///
+  /// @param command the path of the `quorate` command
   Nodes(String command, Path directory) throws IOException {
     this.command = command;
     this.directory = directory;
@@ -41,8 +43,8 @@ final class Nodes {
     }
   }
 
-  /// The port is below those that Linux gives to outgoing connections, so that it is still free
-  /// when a killed node starts again.
+  /// Returns a loopback URL with a free port. The port is below the range that Linux uses for
+  /// outgoing connections, so that it is still free when a killed node starts again.
   private static String freeUrl(List<ServerSocket> reserved) throws IOException {
     for (int attempt = 1; ; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);

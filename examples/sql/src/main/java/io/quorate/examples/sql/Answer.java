@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 
 /// What the database answers to a statement. It is immutable.
 public sealed interface Answer {
-  /// The answer for people.
+  /// Formats the answer as human-readable lines.
   List<String> lines();
 
-  /// The statement has changed this number of rows.
+  /// The answer to a statement that has changed `count` rows.
   record Changed(long count) implements Answer {
     @Override
     public List<String> lines() {
@@ -19,7 +19,7 @@ public sealed interface Answer {
     }
   }
 
-  /// The statement is not valid, or it violates a constraint.
+  /// The answer to a statement that is not valid, or that violates a constraint.
   record Refused(String reason) implements Answer {
     @Override
     public List<String> lines() {

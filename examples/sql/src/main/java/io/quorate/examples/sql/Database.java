@@ -21,8 +21,9 @@ import org.h2.jdbc.JdbcException;
 
 /// An H2 database in memory, as a machine. A command is SQL, and runs as one transaction.
 ///
-/// Each command gets a new session, because a snapshot cannot hold the state of a session. Its user
-/// is no administrator, so it can neither use files nor shut the database down.
+/// Each command gets a new session, because a snapshot cannot hold the state of a session. The
+/// session's user is not an administrator, so a command can neither use files nor shut the database
+/// down.
 public final class Database implements Machine<String, Answer>, AutoCloseable {
   public static final MachineType<Database, String, Answer> TYPE =
       MachineType.of("sql", Database::new, Codec.STRING);
@@ -37,10 +38,12 @@ public final class Database implements Machine<String, Answer>, AutoCloseable {
 
   private static final int END_OF_SCRIPT = -1;
 
-  /// The name only keeps the databases of one JVM apart.
+  /// The JDBC URL of this copy's database. The random name in it only keeps the databases of one
+  /// JVM apart.
   private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";TIME ZONE=UTC";
 
-  /// The database exists while this session is open.
+  /// The administrator's session. The in-memory database exists only as long as this session is
+  /// open.
   private final Connection admin;
 
   public Database() {
@@ -57,7 +60,8 @@ public final class Database implements Machine<String, Answer>, AutoCloseable {
     return run("writer", sql);
   }
 
-  /// Answers a query without a command. H2 refuses changes of tables here.
+  /// Runs a query on the local copy, without a replicated command. It runs as a read-only user, so
+  /// H2 refuses changes of tables.
   public Answer query(String sql) {
     return run("reader", sql);
   }
@@ -85,7 +89,8 @@ public final class Database implements Machine<String, Answer>, AutoCloseable {
   }
 
   private Connection connect(String user) throws SQLException {
-    // H2 lets all users change their password, which would lock out the later commands.
+    // The password is reset first, because H2 lets every user change their own password, which
+    // would lock out later commands.
     administer("ALTER USER " + user + " SET PASSWORD ''");
     return DriverManager.getConnection(url, user, "");
   }
@@ -112,8 +117,8 @@ public final class Database implements Machine<String, Answer>, AutoCloseable {
     return new Answer.Rows(columns, rows);
   }
 
-  /// The error message without its details. These name indexes and internal row numbers, which may
-  /// differ in a copy that has loaded a snapshot.
+  /// Returns H2's error message without its details. The details name indexes and internal row
+  /// numbers, which may differ in a copy that has loaded a snapshot.
   private static String reason(SQLException e) {
     var message = e instanceof JdbcException h2 ? h2.getOriginalMessage() : e.getMessage();
     return message.split(": \"|; expected |\n", 2)[0];

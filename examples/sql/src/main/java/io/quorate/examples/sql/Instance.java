@@ -14,6 +14,8 @@ import java.util.Locale;
 public final class Instance {
   private Instance() {}
 
+  /// Starts the node, and then runs the SQL statements from standard input.
+  ///
   /// @param flags the flags of `quorate server`
   public static void main(String[] flags) throws IOException {
     try (var node = EmbeddedNode.start(flags);

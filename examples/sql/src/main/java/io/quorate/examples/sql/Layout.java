@@ -34,7 +34,7 @@ final class Layout {
     return directory;
   }
 
-  /// The flags of a node. `quorate server` has the same ones.
+  /// Returns the flags that start a node. They are the same as those of `quorate server`.
   List<String> flags(String name) {
     var urls = nodes.get(name);
     var cluster =
@@ -51,8 +51,8 @@ final class Layout {
         "--initial-cluster=" + cluster);
   }
 
-  /// The port is below those that Linux gives to outgoing connections, so that it is still free
-  /// when a node starts again.
+  /// Returns a loopback URL with a free port. The port is below the range that Linux uses for
+  /// outgoing connections, so that it is still free when a node starts again.
   private String freeUrl() throws IOException {
     for (int attempt = 1; ; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);

@@ -28,13 +28,16 @@ public final class Main {
     try {
       System.exit(new Main(processes, System.out).show() ? 0 : 1);
     } catch (IOException e) {
-      if (!processes.isClosed()) { // after Ctrl-C, the calls fail as expected
+      if (!processes.isClosed()) {
+        // after Ctrl-C, failed calls are expected, and not reported
         System.err.println(e.getMessage());
         System.exit(1);
       }
     }
   }
 
+  /// Runs the demonstration.
+  ///
   /// @return whether all copies have the same rows at the end
   boolean show() throws IOException {
     out.println("Starting three processes. Each has a node, and an H2 database in its memory.");

@@ -37,7 +37,8 @@ final class Processes implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
-                "-Djava.io.tmpdir=" + layout.directory(), // a killed process leaves its files
+                // a killed process leaves its temporary files behind
+                "-Djava.io.tmpdir=" + layout.directory(),
                 "-cp",
                 System.getProperty("java.class.path"),
                 Instance.class.getName()));

@@ -15,9 +15,9 @@ public final class Addresses {
 
   private Addresses() {}
 
-  /// Returns each endpoint as `HOST:PORT`, or as `https://HOST:PORT` if it uses TLS.
+  /// Parses endpoints, and returns each as `HOST:PORT`, or as `https://HOST:PORT` if it uses TLS.
   ///
-  /// @param endpoints each may be a list with commas
+  /// @param endpoints the endpoints; each element may itself be a comma-separated list
   /// @param tlsByDefault whether an endpoint without a scheme uses TLS
   public static List<String> parse(List<String> endpoints, boolean tlsByDefault) {
     var all =
@@ -31,10 +31,12 @@ public final class Addresses {
     return all;
   }
 
-  /// Returns the address for a member's client URL; empty if the client cannot use it.
+  /// Converts a member's client URL to an address, or returns nothing if the client cannot use the
+  /// URL.
   ///
-  /// @param given the client's own addresses. It never changes from TLS to plaintext by itself
-  /// @param hasTlsSettings whether it can use TLS even if none of them does
+  /// @param given the addresses that the client was configured with. A client never changes from
+  ///   TLS to plaintext by itself
+  /// @param hasTlsSettings whether the client can use TLS even if none of the given addresses does
   public static Optional<String> ofUrl(String url, List<String> given, boolean hasTlsSettings) {
     try {
       return Optional.of(address(url, false))

@@ -68,7 +68,8 @@ public final class CallbackThreads implements Executor {
     return callback;
   }
 
-  /// Ends the idle threads. Callbacks still run, so that each future is completed.
+  /// Ends the idle threads. Callbacks are still run after this call, so that every future gets
+  /// completed.
   public synchronized void close() {
     pool.shutdown();
   }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Replaces the technical error messages of gRPC and Netty by readable ones.
 final class Failures {
-  /// Netty's `recvAddress(..) failed with error(-104): Connection reset by peer`.
+  /// Matches the technical prefix of a Netty message such as `recvAddress(..) failed with
+  /// error(-104): Connection reset by peer`.
   private static final Pattern OF_NETTY =
       Pattern.compile("^\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ");
 
@@ -22,26 +23,32 @@ final class Failures {
           "(Abrupt GOAWAY closed (sent|unsent)|GOAWAY closed buffered) stream\\."
               + " HTTP/2 error code: NO_ERROR");
 
-  /// Netty's message for a request that was not sent completely. A call gets it instead of gRPC's
-  /// if a GOAWAY arrives before its headers are flushed.
+  /// Netty's message for a request that was not sent completely. A call fails with this message
+  /// instead of gRPC's own if a GOAWAY arrives before the call's headers are flushed.
   private static final String UNWRITTEN = "Stream closed before write could take place";
 
   private Failures() {}
 
+  /// Returns the status of a failed call with a readable description.
+  ///
   /// @param address the endpoint that was called
   static Status describe(Status status, String address) {
     var root = status.getCause() == null ? null : rootOf(status.getCause());
     return status.withDescription(sentence(status, root, address));
   }
 
-  /// @param reason what the node has added to an error whose text has to be etcd's
+  /// Appends the node's explanation, if there is one, to the description of a failure.
+  ///
+  /// @param reason the explanation that the node sent separately, because the error's own text has
+  ///   to be etcd's
   static Status withReason(Status failure, @Nullable String reason) {
     return reason == null || reason.isEmpty()
         ? failure
         : failure.withDescription(failure.getDescription() + ": " + reason);
   }
 
-  /// Whether no connection came about, so that TLS cannot be the cause.
+  /// Whether the attempt failed before a TCP connection was established, in which case TLS cannot
+  /// be the cause.
   static boolean isUnreachable(Status failure) {
     var root = failure.getCause() == null ? null : rootOf(failure.getCause());
     return root instanceof ConnectException
@@ -49,8 +56,9 @@ final class Failures {
         || root instanceof UnknownHostException;
   }
 
-  /// Whether a call came too late for a connection that was retired in good order. Such a call is
-  /// safe to repeat (RFC 9113, section 8.7).
+  /// Whether a call failed only because it came too late for a connection that was being shut down
+  /// gracefully. The server has not processed such a call, so it is safe to repeat (RFC 9113,
+  /// section 8.7).
   ///
   /// @param hasOneRequest whether the call has no other request that may have arrived
   static boolean isUnprocessed(Status failure, boolean hasOneRequest) {

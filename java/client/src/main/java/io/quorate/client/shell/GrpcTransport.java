@@ -30,13 +30,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Connections by gRPC. Each has a channel of its own that never reconnects, because gRPC's pauses
-/// between attempts grow to two minutes.
+/// The transport that connects to nodes over gRPC. Each connection has a channel of its own, which
+/// never reconnects, because gRPC's own backoff between attempts grows to two minutes.
 public final class GrpcTransport implements Transport {
-  /// The interval of keep-alive pings while a call is waiting, and the time to answer one.
+  /// The interval between keep-alive pings while a call is waiting, and also the time limit for the
+  /// answer to a ping.
   private static final int PING_SECONDS = 10;
 
-  /// The trailer that explains a failure whose description has to be etcd's.
+  /// The key of the trailer in which a node explains a failure, when the failure's description has
+  /// to be etcd's text.
   private static final Metadata.Key<String> REASON =
       Metadata.Key.of(Headers.REASON, Metadata.ASCII_STRING_MARSHALLER);
 
@@ -46,32 +48,36 @@ public final class GrpcTransport implements Transport {
   private final Map<String, Metadata.Key<String>> keys = new HashMap<>();
   private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
 
-  /// Null if no endpoint can use TLS.
+  /// The TLS context of the client, or null if no endpoint can use TLS.
   private final @Nullable Tls tls;
 
   private final TlsFailures tlsFailures = new TlsFailures();
 
-  /// Counts the connections to each name that this class resolves instead of gRPC, so that the
-  /// name's addresses take turns.
+  /// Counts the connections to each host name that this class resolves itself instead of leaving it
+  /// to gRPC. The count makes the connections rotate through the name's IP addresses.
   private final Map<String, Integer> turns = new HashMap<>();
 
-  /// The connections that are neither ready nor closed. Only the loop uses them.
+  /// The connections that are still being established: neither ready nor closed. Only the client's
+  /// loop accesses this set.
   private final Set<GrpcConnection> dialling = new HashSet<>();
 
-  /// @param lookups resolves host names, and reads files
-  /// @param tls null if no endpoint can use TLS
+  /// Creates the gRPC transport of a client.
+  ///
+  /// @param lookups the executor that resolves host names and reads files
+  /// @param tls the TLS context, or null if no endpoint can use TLS
   /// @param sharesStreams whether small calls may use a [Multiplexer]
   public GrpcTransport(NettyLoop loop, Executor lookups, @Nullable Tls tls, boolean sharesStreams) {
     this.sharesStreams = sharesStreams;
     this.tls = tls;
     this.loop = loop;
     this.lookups = lookups;
-    // Loads gRPC's classes before the deadline of a call runs. The channel never connects.
+    // Building a channel here loads gRPC's classes now, so that loading them does not count against
+    // the deadline of a call. This channel never connects.
     channel("localhost").build().shutdown();
   }
 
   private NettyChannelBuilder channel(String address) {
-    // A URI needs the brackets and the zone of an IPv6 address escaped.
+    // The brackets and the zone of an IPv6 address must be escaped in a URI.
     var target = "dns:///" + address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
     return NettyChannelBuilder.forTarget(target)
         .eventLoopGroup(loop.group())
@@ -103,7 +109,8 @@ public final class GrpcTransport implements Transport {
     return connection;
   }
 
-  /// Closes all connections, and waits briefly for that. Must not be called on the loop.
+  /// Closes all connections, and waits briefly until they have ended. Must not be called on the
+  /// client's loop.
   public void close() {
     channels.forEach(ManagedChannel::shutdownNow);
     boolean isInterrupted = Thread.interrupted();
@@ -128,8 +135,8 @@ public final class GrpcTransport implements Transport {
     private Tls.@Nullable Context context;
     private boolean isClosed;
 
-    /// The addresses of the host name, if this class has resolved it instead of gRPC, and the
-    /// number of them that were not tried yet.
+    /// The IP addresses of the host name, if this class has resolved the name itself instead of
+    /// leaving it to gRPC, and how many of them have not been tried yet.
     private InetAddress[] addresses = {};
 
     private int addressesLeft;
@@ -148,9 +155,9 @@ public final class GrpcTransport implements Transport {
       });
     }
 
-    /// Starts to connect. gRPC tries the addresses of a name in order, and waits half a minute for
-    /// a silent one. So if another attempt to this endpoint is still open, this one resolves the
-    /// name itself, and takes the next address.
+    /// Starts to connect. gRPC tries the IP addresses of a name in order, and waits half a minute
+    /// for an address that does not answer. So if an earlier attempt to the same endpoint is still
+    /// pending, this attempt resolves the name itself, and takes the next address.
     void begin() {
       boolean isAnother = dialling.stream().anyMatch(each -> each.address.equals(address));
       if (!isClosed) {
@@ -161,6 +168,8 @@ public final class GrpcTransport implements Transport {
       }
     }
 
+    /// Starts to connect by host name, and leaves the name's resolution to gRPC.
+    ///
     /// @return false if gRPC refuses the name, as it does if the name has an underscore
     private boolean dialByName() {
       try {
@@ -184,7 +193,8 @@ public final class GrpcTransport implements Transport {
         });
       } catch (UnknownHostException e) {
         loop.execute(() -> {
-          if (!dialByName()) { // a proxy may know the name
+          if (!dialByName()) {
+            // fails only if gRPC cannot try either: a proxy may know the name
             fail(Failures.describe(Status.UNAVAILABLE.withCause(e), address));
           }
         });
@@ -200,8 +210,9 @@ public final class GrpcTransport implements Transport {
               .getHostAddress();
       var literal = (ip.contains(":") ? "[" + ip + "]" : ip) + name.substring(colon);
       addressesLeft--;
-      // TLS verifies the authority, so that is set to the host name. The port is left out, because
-      // gRPC would take it as a part of some names.
+      // TLS verifies the certificate against the channel's authority, so the authority is set to
+      // the host name. The port is left out, because with some names gRPC would take it for a part
+      // of the name.
       dial(context == null ? channel(literal) : channel(literal).overrideAuthority(host));
     }
 
@@ -238,8 +249,8 @@ public final class GrpcTransport implements Transport {
       }
     }
 
-    /// Starts a call without a request to learn why the channel has failed, because a channel tells
-    /// that only to a call.
+    /// Finds out why the channel has failed, and reports it. A gRPC channel reveals the cause only
+    /// to a call, so this method starts a call that carries no request.
     private void reportFailure() {
       openStream(
               KVGrpc.getRangeMethod(),

@@ -20,13 +20,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the nodes of this process directly, and all others by another transport.
+/// A transport that calls nodes in this process directly, and uses another transport for all other
+/// nodes.
 public final class InProcessTransport implements Transport {
   private final Executor loop;
   private final Function<String, Optional<InProcessPort>> ports;
   private final Transport others;
   private final Set<OpenCall<?, ?>> open = ConcurrentHashMap.newKeySet();
 
+  /// Creates a transport that calls nodes in this process directly, and other nodes through
+  /// `others`.
+  ///
   /// @param ports finds the node at an address, if it runs in this process
   public InProcessTransport(
       Executor loop, Function<String, Optional<InProcessPort>> ports, Transport others) {
@@ -45,7 +49,8 @@ public final class InProcessTransport implements Transport {
     return new Direct(port.get());
   }
 
-  /// Cancels the calls that are left, as the end of a connection does. Any thread may call it.
+  /// Cancels the calls that are still open, as closing a network connection would. Any thread may
+  /// call this method.
   public void close() {
     open.forEach(each -> each.call.cancel());
   }
@@ -75,7 +80,8 @@ public final class InProcessTransport implements Transport {
     public void close() {}
   }
 
-  /// Keeps responses until the core asks for them.
+  /// An open call to a node in this process. It buffers the responses until the client's core asks
+  /// for them.
   private final class OpenCall<Q, A> implements Sender<Q>, InProcessPort.Listener {
     private final MethodDescriptor<Q, A> method;
     private final Receiver<A> receiver;
@@ -83,7 +89,8 @@ public final class InProcessTransport implements Transport {
     private final Deque<byte[]> responses = new ArrayDeque<>(2);
     private int allowed;
 
-    /// Reports the end, after the last response.
+    /// The action that reports the end of the call to the receiver. It runs after the last response
+    /// has been delivered.
     private @Nullable Runnable end;
 
     OpenCall(
@@ -156,7 +163,8 @@ public final class InProcessTransport implements Transport {
     }
   }
 
-  /// With a known length, gRPC's parser needs no new buffer for each message.
+  /// An input stream over an encoded message. It declares its length, so that gRPC's parser need
+  /// not allocate a new buffer for each message.
   private static final class Encoded extends ByteArrayInputStream implements KnownLength {
     Encoded(byte[] bytes) {
       super(bytes);

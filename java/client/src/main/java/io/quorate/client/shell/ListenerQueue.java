@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Calls one listener sequentially, away from the loop.
+/// Runs the calls of one listener one after another, on threads other than the client's loop.
 public final class ListenerQueue {
   private final Executor threads;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
@@ -17,7 +17,8 @@ public final class ListenerQueue {
     this.threads = threads;
   }
 
-  /// Adds a call, which is dropped if the queue is closed before it begins.
+  /// Queues a call of the listener. The call is dropped if the queue is closed before the call
+  /// begins.
   public void call(Runnable listener) {
     afterCalls(() -> {
       if (!isClosed) {
@@ -26,7 +27,7 @@ public final class ListenerQueue {
     });
   }
 
-  /// Runs an action when all calls so far have returned.
+  /// Runs an action after all listener calls that were queued so far have returned.
   public synchronized void afterCalls(Runnable action) {
     waiting.addLast(action);
     if (!isRunning) {

@@ -14,7 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// The thread of a copy of a machine, with files in the JVM's temporary directory.
+/// The thread that runs one copy of a user's state machine. It keeps its temporary files in the
+/// JVM's temporary directory.
 public final class MachineThread implements CopyThread {
   private static final long END_MILLIS = 10_000;
 
@@ -22,10 +23,10 @@ public final class MachineThread implements CopyThread {
   private final Executor loop;
   private final Thread thread;
 
-  /// Only the loop uses it.
+  /// Whether the machine's thread has been told to end. Only the client's loop accesses this field.
   private boolean isEnding;
 
-  /// Only the thread uses it.
+  /// Whether the machine's thread has run its last task. Only that thread accesses this field.
   private boolean hasEnded;
 
   public MachineThread(String group, Executor loop) {
@@ -39,14 +40,14 @@ public final class MachineThread implements CopyThread {
     }
   }
 
-  /// Takes the next work, and discards interrupts. Only the user's code interrupts this thread, and
-  /// a leftover interrupt would close a file that the next work uses.
+  /// Takes the next task from the queue, and discards interrupts. Only the user's code interrupts
+  /// this thread, and a leftover interrupt would close a file that the next task uses.
   private Runnable next() {
     while (true) {
       try {
         return queue.take();
       } catch (InterruptedException e) {
-        // The interrupt is cleared.
+        // The exception has cleared the thread's interrupt flag, so the wait simply starts again.
       }
     }
   }
@@ -55,8 +56,8 @@ public final class MachineThread implements CopyThread {
     return Thread.currentThread().equals(thread);
   }
 
-  /// Waits until the machine is closed, unless it blocks. An interrupt ends the wait, and stays
-  /// set.
+  /// Waits until the thread has closed the machine and ended. The wait has a time limit, because
+  /// the machine may block. An interrupt ends the wait, and the interrupt flag stays set.
   public void awaitEnd() {
     try {
       thread.join(END_MILLIS);
@@ -65,8 +66,8 @@ public final class MachineThread implements CopyThread {
     }
   }
 
-  /// Queues work. The thread starts with the first work, so a copy that never begins leaves no
-  /// thread behind.
+  /// Queues a task for the machine's thread. The thread starts with the first task, so a copy that
+  /// never begins leaves no thread behind.
   @Override
   public void execute(Runnable work) {
     if (!isEnding) {
@@ -91,7 +92,8 @@ public final class MachineThread implements CopyThread {
   @Override
   public TemporaryFile newFile() throws IOException {
     var path = Files.createTempFile("quorate-machine-", ".snapshot");
-    // On Linux, this removes the name at once. So a killed program leaves no file.
+    // On Linux, `DELETE_ON_CLOSE` unlinks the file as soon as it is opened, so a killed program
+    // leaves no file behind.
     return new File(
         FileChannel.open(
             path,
@@ -101,7 +103,8 @@ public final class MachineThread implements CopyThread {
   }
 
   private record File(FileChannel channel) implements TemporaryFile {
-    /// A channel copies a whole array to native memory, so large ones pass in slices.
+    /// The maximum size of one read or write of the file. A file channel copies a whole array to
+    /// native memory, so large arrays are passed in slices.
     private static final int SLICE_BYTES = 1 << 20;
 
     @Override
@@ -114,7 +117,8 @@ public final class MachineThread implements CopyThread {
           }
         }
 
-        // A machine may close its stream, but the file is still needed.
+        // Closing this stream does nothing: the user's machine may close it, but the file is still
+        // needed.
         @Override
         public void close() {}
       };

@@ -22,27 +22,29 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the frequent small puts and gets of a connection on one stream. A stream for each call
-/// would take most of the CPU time that such a call costs.
+/// Sends the frequent small puts and gets of a connection on one shared gRPC stream. With a stream
+/// for each call, the streams would take most of the CPU time that these calls cost.
 ///
 /// The stream opens when calls are frequent, and carries them once the node has confirmed that no
 /// proxy is in between. So etcd and proxies get plain calls. A proxy would apply its limits for one
 /// request to the whole stream, and the client would discover these limits only by losing the
 /// writes that are open when the proxy cuts the stream.
 final class Multiplexer {
-  /// The stream opens after this many small calls within a [#PERIOD].
+  /// The shared stream opens after this many small calls within a [#PERIOD].
   private static final int FREQUENT = 8;
 
-  /// The period in which calls are counted. The stream ends after a period without a call.
+  /// The period in which calls are counted. The shared stream ends after a period without a call.
   private static final long PERIOD = Loop.SECOND;
 
-  /// A larger message gets a stream of its own, so that the others do not wait for it.
+  /// The size limit of a message on the shared stream. A larger message gets a stream of its own,
+  /// so that small messages do not wait behind it.
   private static final int MAX_BYTES = 32 << 10;
 
-  /// After a failure, or a response above [#MAX_BYTES], no shared stream opens for this time.
+  /// How long no shared stream is opened after one has failed, or has carried a response larger
+  /// than [#MAX_BYTES].
   private static final long PAUSE = 10 * Loop.SECOND;
 
-  /// Opens plain calls.
+  /// Opens plain gRPC calls, each on a stream of its own.
   interface Streams {
     <Q, A> Sender<Q> open(
         MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver);
@@ -55,17 +57,18 @@ final class Multiplexer {
   private int callsInPeriod;
   private long pauseEnd = Long.MIN_VALUE;
 
-  // The number of open writes that have a stream of their own. HTTP/2 interleaves the streams of a
-  // connection, so multiplexed and plain writes are never open at the same time, which keeps them
-  // in order.
+  // The numbers of open writes that have a stream of their own (plain), and of open puts on the
+  // shared stream. HTTP/2 interleaves the streams of a connection, so the two kinds are never open
+  // at the same time. This keeps the writes in order.
   private int plainWrites;
   private int multiplexedPuts;
 
-  /// The plain writes that wait for the multiplexed puts before them.
+  /// The writes that need a stream of their own, and are held back until the earlier puts on the
+  /// shared stream have ended.
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
 
-  /// Until this time, puts use plain calls too. So a mixture of puts and other writes seldom has to
-  /// wait.
+  /// The time until which puts also get streams of their own. This way, a workload that mixes puts
+  /// with other writes seldom has to wait for the shared stream to drain.
   private long mixedUntil = Long.MIN_VALUE;
 
   Multiplexer(Streams streams, Loop loop) {
@@ -73,7 +76,8 @@ final class Multiplexer {
     this.loop = loop;
   }
 
-  /// See [Transport.Connection#open].
+  /// Opens a call, as [Transport.Connection#open] does. A unary call of the KV service may use the
+  /// shared stream, and any other call gets its own.
   <Q, A> Sender<Q> open(
       MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
     return KVGrpc.SERVICE_NAME.equals(method.getServiceName())
@@ -82,7 +86,8 @@ final class Multiplexer {
         : streams.open(method, metadata, receiver);
   }
 
-  /// Ends the stream once its calls are answered, and opens no other.
+  /// Ends the shared stream once its calls are answered. No other shared stream is opened
+  /// afterwards.
   void close() {
     pauseEnd = Long.MAX_VALUE;
     if (shared != null) {
@@ -90,7 +95,8 @@ final class Multiplexer {
     }
   }
 
-  /// The stream for the next small call; null if that needs its own.
+  /// Returns the shared stream for the next small call, or null if that call needs a stream of its
+  /// own.
   private @Nullable Shared sharedStream() {
     if (shared == null) {
       long now = loop.nanos();
@@ -113,7 +119,8 @@ final class Multiplexer {
     pauseEnd = Math.max(pauseEnd, loop.nanos() + nanos);
   }
 
-  /// Null unless the request is a small put, or a get of one key.
+  /// Wraps a small put, or a small get of one key, for the shared stream. Returns null for any
+  /// other request.
   private static CallRequest.@Nullable Builder wrapped(Object request) {
     if (request instanceof PutRequest put && put.getSerializedSize() <= MAX_BYTES) {
       return CallRequest.newBuilder().setPut(put);
@@ -125,7 +132,8 @@ final class Multiplexer {
     return null;
   }
 
-  /// A unary call that chooses its stream by its request.
+  /// A unary call of the KV service. Its request decides whether it uses the shared stream or a
+  /// stream of its own.
   private final class KeyValueCall<Q, A> implements Sender<Q>, Receiver<A> {
     private final MethodDescriptor<Q, A> method;
     private final Map<String, String> metadata;
@@ -224,7 +232,7 @@ final class Multiplexer {
       receiver.onClose(status, trailers);
     }
 
-    @SuppressWarnings("unchecked") // the node answers each kind of request with its own response
+    @SuppressWarnings("unchecked") // the response has the type that matches the request
     void onAnswer(CallResponse answer) {
       var trailers = new HashMap<String, String>();
       for (int i = 0; i + 1 < answer.getMetadataCount(); i += 2) {
@@ -240,7 +248,7 @@ final class Multiplexer {
     }
   }
 
-  /// One multiplexed stream.
+  /// The shared stream, with the calls that are open on it.
   private final class Shared implements Receiver<CallResponse> {
     private final Sender<CallRequest> sender;
     private final Map<Long, KeyValueCall<?, ?>> calls = new LinkedHashMap<>();
@@ -266,7 +274,9 @@ final class Multiplexer {
       }
     }
 
-    /// @return cancels the call
+    /// Sends the request of a call on the shared stream.
+    ///
+    /// @return an action that cancels the call
     Runnable send(CallRequest.Builder request, KeyValueCall<?, ?> call) {
       long id = ++lastId;
       calls.put(id, call);
@@ -318,8 +328,8 @@ final class Multiplexer {
       }
     }
 
-    /// Fails the open calls when the stream ends. The stream's status does not apply to them,
-    /// because they may have taken effect.
+    /// Fails the open calls when the shared stream ends. They do not simply inherit the stream's
+    /// status, because they may have taken effect.
     @Override
     public void onClose(Status status, Function<String, @Nullable String> trailers) {
       if (hasEnded) {

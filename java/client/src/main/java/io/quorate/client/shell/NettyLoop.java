@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The loop of a client: one thread for its core and its sockets, so that a call needs no hand-off
-/// between them.
+/// The event loop of a client. One thread runs both the client's core and its sockets, so that a
+/// call needs no hand-off between threads.
 public final class NettyLoop implements Loop, Executor {
   private final EventLoopGroup group =
       new MultiThreadIoEventLoopGroup(
@@ -22,7 +22,9 @@ public final class NettyLoop implements Loop, Executor {
   private final long origin = System.nanoTime();
   private final Consumer<Throwable> onCrash;
 
-  /// @param onCrash receives what an action throws, on the loop
+  /// Creates the event loop of a client.
+  ///
+  /// @param onCrash is called on the loop with any exception that an action throws
   public NettyLoop(Consumer<Throwable> onCrash) {
     this.onCrash = onCrash;
   }
@@ -52,12 +54,14 @@ public final class NettyLoop implements Loop, Executor {
     return () -> scheduled.cancel(false);
   }
 
-  /// Does nothing once the loop has stopped.
+  /// Queues an action for the loop. The action is dropped if the loop has stopped.
   @Override
   public void execute(Runnable action) {
     offer(action);
   }
 
+  /// Queues an action for the loop.
+  ///
   /// @return false if the loop has stopped
   public boolean offer(Runnable action) {
     try {

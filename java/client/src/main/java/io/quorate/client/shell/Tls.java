@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// The TLS context of a client. It reads its files for each new connection, so that a program gets
 /// renewed certificates without a restart.
 ///
-/// It uses BoringSSL if that is on the class path, as for the commands. The client's jar lacks it,
-/// and so uses the JDK's engine.
+/// It uses BoringSSL if that is on the class path, as it is for the `quorate` command. The client's
+/// jar does not include BoringSSL, and so uses the JDK's TLS engine.
 public final class Tls {
   private record Files(
       @Nullable TlsFile authorities, @Nullable TlsFile certificate, @Nullable TlsFile key) {}
 
+  /// A Netty TLS context, with the engine and the certificate that it uses.
+  ///
   /// @param own the client's certificate; null if it has none
   record Context(SslContext ssl, boolean isNative, @Nullable X509Certificate own) {}
 
@@ -52,7 +54,8 @@ public final class Tls {
         Optional.ofNullable(settings.key()).map(TlsFile::read).orElse(null));
   }
 
-  /// The context for a new connection. Must not be called on the loop.
+  /// Reads the TLS files again, and returns the context for a new connection. Must not be called on
+  /// the client's loop.
   synchronized Context current() {
     try {
       var now = read(settings);
@@ -61,14 +64,15 @@ public final class Tls {
         files = now;
       }
     } catch (TlsFileException e) {
-      // The files may be halfway through their renewal, so the last valid ones stay in use.
+      // The TLS files may be in the middle of being renewed, so the last valid certificates and key
+      // stay in use.
       context = needsJdk && context.isNative ? build(files) : context;
     }
     return context;
   }
 
-  /// A context for connections beside those of a client. It uses the JDK's engine, which accepts
-  /// all kinds of certificates.
+  /// Returns a TLS context for connections that are made outside the client. It uses the JDK's
+  /// engine, which accepts all kinds of certificates.
   public SslContext ofJdk() {
     switchToJdk();
     return current().ssl();

@@ -12,12 +12,14 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Names the cause if TLS, or its absence, has made an attempt to connect fail.
+/// Explains a failed attempt to connect, if the cause is TLS or the lack of it.
 final class TlsFailures {
   private static final String NO_TLS =
       "it does not answer with TLS. For a plaintext port, use http://";
 
-  /// @param isCertain false if a node that starts or stops would look the same
+  /// The explanation of a failed attempt to connect.
+  ///
+  /// @param isCertain false if a node that is starting or stopping would cause the same failure
   private record Cause(String text, boolean isCertain, @Nullable Failure reason) {}
 
   private final TlsProbe probe = new TlsProbe();
@@ -33,7 +35,7 @@ final class TlsFailures {
 
   /// Explains why an attempt to connect has failed. Must not be called on the loop.
   ///
-  /// @param context null for a connection in plaintext
+  /// @param context the TLS context of the attempt, or null for a connection in plaintext
   CallError explain(Status failure, String address, Tls.@Nullable Context context) {
     var cause = context == null ? ofPlaintext(address) : ofTls(failure, address, context.own());
     return cause

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
 /// Finds out whether a port speaks TLS. A server that gets the wrong protocol often closes the
-/// connection without a word. The probe sends only the first message of a handshake.
+/// connection without sending anything. The probe sends only the first message of a handshake.
 final class TlsProbe {
   enum Result {
     TLS,
@@ -28,7 +28,7 @@ final class TlsProbe {
   /// How long a result is cached, so that a client that retries does not probe each time.
   private static final long MEMORY = TimeUnit.SECONDS.toNanos(10);
 
-  /// The first bytes of TLS records.
+  /// The first byte of a TLS record, for an alert and for a handshake message.
   private static final int ALERT = 21;
 
   private static final int HANDSHAKE = 22;

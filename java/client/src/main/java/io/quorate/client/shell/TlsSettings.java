@@ -15,12 +15,15 @@ public record TlsSettings(
     @Nullable Path key,
     boolean skipsVerification) {
 
-  /// Whether anything is set. Endpoints without a scheme then use TLS.
+  /// Whether the program has given any TLS setting. If so, endpoints without a scheme use TLS.
   public boolean areGiven() {
     return authorities != null || certificate != null || skipsVerification;
   }
 
-  /// @return null if a client of these addresses needs no TLS, so that it loads none of its classes
+  /// Reads the TLS files, and builds the client's TLS context.
+  ///
+  /// @return null if a client of these addresses needs no TLS, so that such a client loads no TLS
+  ///   classes
   /// @throws IllegalArgumentException if a file is not usable
   public @Nullable Tls load(List<String> addresses) {
     return areGiven() || addresses.stream().anyMatch(Addresses::usesTls) ? new Tls(this) : null;

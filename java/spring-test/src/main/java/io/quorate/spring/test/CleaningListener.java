@@ -12,7 +12,8 @@ import org.springframework.test.context.support.DependencyInjectionTestExecution
 
 /// Clears the node before each test of a class with [EmbeddedQuorate], and repairs it afterwards.
 final class CleaningListener extends AbstractTestExecutionListener {
-  /// After Spring has injected the test's fields, and before it begins a transaction or runs SQL.
+  /// The order of this listener. It runs after Spring has injected the test's fields, and before
+  /// Spring begins a transaction or runs SQL.
   private static final int ORDER = 3_500;
 
   @Override
@@ -59,7 +60,7 @@ final class CleaningListener extends AbstractTestExecutionListener {
     try {
       view.sync();
     } catch (IllegalStateException e) {
-      // The application has closed the view.
+      // The application has closed the view, so there is nothing to sync.
     } catch (QuorateException e) {
       if (!e.code().equals("NOT_FOUND")) { // a test may create the view's group later
         throw e;

@@ -17,8 +17,9 @@ import java.lang.annotation.Target;
 /// run at the same time.
 ///
 /// A node that a test has stopped is started again. If a test enables authentication, changes the
-/// members or closes the cluster, the next test gets a new context. The same holds after a command
-/// to a machine whose copy is still open, so each test begins with that machine's first state.
+/// members or closes the cluster, the next test gets a new context. The next test also gets a new
+/// context if a test has sent a command to a machine whose copy is still open, so that each test
+/// begins with that machine's initial state.
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

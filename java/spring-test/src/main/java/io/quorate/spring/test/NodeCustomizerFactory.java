@@ -29,7 +29,8 @@ final class NodeCustomizerFactory implements ContextCustomizerFactory {
         : null;
   }
 
-  /// All instances are equal, so that Spring can use a context for several test classes.
+  /// Starts a node for an application context, and points the starter at it. All instances are
+  /// equal, so that Spring can reuse a context for several test classes.
   private record Customizer() implements ContextCustomizer {
     @Override
     public void customizeContext(
@@ -37,7 +38,8 @@ final class NodeCustomizerFactory implements ContextCustomizerFactory {
       var settings = Binder.get(context.getEnvironment());
       var cluster = EmbeddedCluster.start();
       var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
-      // Spring destroys the first bean last, so the client can still release its locks.
+      // The cluster is registered first, and Spring destroys the first bean last. So the client can
+      // still release its locks at shutdown.
       beans.registerDisposableBean(CLUSTER_BEAN, cluster::close);
       beans.registerSingleton(CLUSTER_BEAN, cluster);
 

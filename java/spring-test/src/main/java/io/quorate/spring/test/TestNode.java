@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The node of one application context. It undoes what tests have done, and leaves what the running
-/// application needs: its groups, its machines, its leases and its places in elections.
+/// The node of one application context. This class undoes what tests have done to the node, but
+/// keeps what the running application needs: its groups, its machines, its leases and its places in
+/// elections.
 final class TestNode {
   static final String BEAN = "quorateTestNode";
 
@@ -29,12 +30,15 @@ final class TestNode {
   private final String group;
   private final KeyRange elections;
 
-  /// The groups that existed before the first test; null until then.
+  /// The groups that existed before the first test, or null until the first test begins.
   private @Nullable List<String> keptGroups;
 
-  /// The revision of the log of each running machine when the test began, by its group.
+  /// For each running machine, keyed by its group, the revision that its log had when the test
+  /// began.
   private Map<String, Long> machines = Map.of();
 
+  /// Wraps the embedded cluster of an application context.
+  ///
   /// @param group the group of the application's client; blank for `default`
   /// @param namespace the namespace of that client
   TestNode(EmbeddedCluster cluster, String group, String namespace) {
@@ -92,7 +96,8 @@ final class TestNode {
   /// Starts the node again if a test has stopped it.
   ///
   /// @return whether the cluster is one running node that needs no login, and no running machine
-  ///   has changed. Only a new context gives the application a copy in its first state
+  ///   has changed. A changed machine needs a new context, because only that gives the application
+  ///   a copy in its initial state
   synchronized boolean repair() {
     return cluster.nodes().equals(List.of(NODE))
         && (isUsable() || (restart() && isUsable()))

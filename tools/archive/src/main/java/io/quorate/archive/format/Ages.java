@@ -5,7 +5,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Measures the age of log files without trusting the wall clock.
+/// Measures the age of an archive's log files without trusting the wall clock.
 ///
 /// It adds up the time that each file spans, and leaves out steps of the clock. A file that spans
 /// more than twice the usual time counts as 0, because a pause of the backup command cannot be
@@ -14,26 +14,29 @@ import org.jspecify.annotations.Nullable;
 public final class Ages {
   private final long maxSpanMillis;
 
-  /// The sum of the spans before each file.
+  /// For each log file, keyed by its number, the total time that the files before it span, in
+  /// milliseconds.
   private final NavigableMap<Long, Long> beginnings = new TreeMap<>();
 
   private @Nullable FileHead last;
 
+  /// Starts to measure ages from the heads of the existing log files.
+  ///
   /// @param fileMillis the age at which a log file is sealed
-  /// @param heads in their order
+  /// @param heads the heads of the log files, oldest first
   public Ages(long fileMillis, Collection<FileHead> heads) {
     this.maxSpanMillis = 2 * fileMillis;
     heads.forEach(this::add);
   }
 
-  /// Takes the head of the next file.
+  /// Adds the next log file, given by its head.
   public void add(FileHead next) {
     boolean hasMarks = last != null && next.previousLength() != last.length();
     beginnings.put(next.number(), hasMarks ? at(next.time()) : beginningOf(next.number()));
     last = next;
   }
 
-  /// The sum of all spans, up to a time in the newest file.
+  /// Returns the total time that the log files span, up to the given time in the newest file.
   public long at(long time) {
     if (last == null) {
       return 0;
@@ -42,7 +45,7 @@ public final class Ages {
     return beginningOf(last.number()) + (span > 0 && span <= maxSpanMillis ? span : 0);
   }
 
-  /// The sum of the spans before a file.
+  /// Returns the total time that the log files before the given one span.
   public long beginningOf(long number) {
     var known = beginnings.floorEntry(number);
     return known == null ? 0 : known.getValue();

@@ -31,7 +31,7 @@ public record Archive(ArchiveId id, String prefix, ReadableFiles files, Compress
     return prefix + "0".repeat(Math.max(0, DIGITS - digits.length())) + digits + kind.suffix();
   }
 
-  /// The sizes of this archive's files of one kind, by their numbers.
+  /// Picks this archive's files of one kind from a listing, and returns their sizes by file number.
   ///
   /// @param listing the result of [ReadableFiles#list]
   public NavigableMap<Long, Long> among(Map<String, Long> listing, FileKind kind) {
@@ -52,7 +52,8 @@ public record Archive(ArchiveId id, String prefix, ReadableFiles files, Compress
     return each >= '0' && each <= '9';
   }
 
-  /// Formats milliseconds since 1970 as all messages show them, and as `--at` takes them.
+  /// Formats a time, given in milliseconds since 1970, in the form that all messages use and that
+  /// `--at` accepts.
   public static String time(long millis) {
     return TIME.format(Instant.ofEpochMilli(millis));
   }
@@ -61,6 +62,8 @@ public record Archive(ArchiveId id, String prefix, ReadableFiles files, Compress
     out.u8(VERSION);
   }
 
+  /// Reads a file's format version, and checks that it is the supported one.
+  ///
   /// @throws ArchiveException if the file has another format version. That is not damage, so
   ///   nothing may replace the file
   static void checkVersion(WireReader in) throws MalformedException {

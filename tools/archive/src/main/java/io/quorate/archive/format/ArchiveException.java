@@ -2,7 +2,7 @@ package io.quorate.archive.format;
 
 import java.util.List;
 
-/// A request cannot be fulfilled from an archive. The message is for the operator.
+/// Thrown if a request cannot be fulfilled from an archive. The message is meant for the operator.
 
 public final class ArchiveException extends RuntimeException {
   private final boolean needsChoice;

@@ -9,7 +9,8 @@ import java.io.IOException;
 public interface ArchiveFiles extends ReadableFiles {
   boolean has(String name);
 
-  /// Creates or empties a file that only its owner may read. Its name is durable afterwards.
+  /// Creates or empties a file that only its owner may read. The file's directory entry is durable
+  /// when this method returns.
   Output create(String name) throws IOException;
 
   /// Creates an empty file, unless it exists.
@@ -31,7 +32,7 @@ public interface ArchiveFiles extends ReadableFiles {
   /// Whether the disk has almost no free space.
   boolean isFull();
 
-  /// A file that grows at its end.
+  /// A file that is open for appending.
   interface Output extends Closeable {
     void append(Bytes bytes) throws IOException;
 

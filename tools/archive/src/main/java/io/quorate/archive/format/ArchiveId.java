@@ -8,12 +8,14 @@ import java.util.Locale;
 /// @param suffix 24 random bits; 0 for an archive of 0.7.0 that no later version has continued
 
 public record ArchiveId(long cluster, int suffix) {
-  /// The text of an id, as a regular expression.
+  /// The regular expression that matches the text of an archive id.
   public static final String FORM = "[0-9a-f]{1,16}-[0-9a-f]{6}";
 
   public static final int MAX_SUFFIX = 0xff_ffff;
 
-  /// @param text matches [#FORM]
+  /// Parses an archive id.
+  ///
+  /// @param text a string that matches [#FORM]
   public static ArchiveId parse(String text) {
     int dash = text.indexOf('-');
     return new ArchiveId(

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 
 /// Finds the archives that share a directory or a bucket.
 public final class Archives {
-  /// The suffix of an empty file that is named after an archive id. That file assigns the id to the
-  /// files without a prefix.
+  /// The suffix of an empty file that is named after an archive id. Such a file assigns its id to
+  /// the archive whose file names have no prefix, as version 0.7.0 wrote them.
   private static final String ID_OF_UNPREFIXED = ".id";
 
   private static final Pattern ID_FILE = Pattern.compile("(" + ArchiveId.FORM + ")\\.id");
@@ -66,7 +66,8 @@ public final class Archives {
     return id + ID_OF_UNPREFIXED;
   }
 
-  /// Makes an archive the [#current] one.
+  /// Records an archive as the [#current] one in its directory, with a marker file that replaces
+  /// those of other archives.
   public static void makeCurrent(Archive archive, ArchiveFiles files) throws IOException {
     var own = archive.name(FileKind.CURRENT, 0);
     files.touch(own);
@@ -82,7 +83,7 @@ public final class Archives {
     return DATA_FILE.matcher(name).matches() || CURRENT_FILE.matcher(name).matches();
   }
 
-  /// The archive that `quorate backup run` has begun or continued last.
+  /// Returns the archive that `quorate backup run` has most recently begun or continued, if any.
   public static Optional<Archive> current(List<Archive> archives) throws IOException {
     if (archives.isEmpty()) {
       return Optional.empty();

@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// The last frame of a base. The frames before it have the snapshot of each group in turn. The file
-/// ends with the offset of this frame, in 8 bytes.
+/// The index of a base, which is the last frame of the base's file. The frames before it hold the
+/// groups' snapshots, one after another. The file ends with the offset of the index frame, in 8
+/// bytes.
 ///
-/// @param time in milliseconds since 1970. The snapshots show a moment before it
-/// @param parts with `default` as the first one
+/// @param time the time of the base, in milliseconds since 1970. The snapshots show a moment before
+///   this time
+/// @param parts one part for each group, starting with `default`
 public record BaseIndex(long cluster, long time, List<Part> parts) {
   /// The snapshot of one group, in the frames between two offsets.
   public record Part(String group, long revision, long from, long end) {

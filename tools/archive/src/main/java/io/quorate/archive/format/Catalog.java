@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What can be restored from an archive.
 ///
-/// @param generations oldest first
-/// @param stretches oldest first
+/// @param generations the generations (each a base and its log), oldest first
+/// @param stretches the runs of consecutive log files, oldest first
 /// @param heads the heads of the log files, by their numbers
 /// @param lastNumber the highest number of a log file or a base; 0 if there is none
 
@@ -25,19 +25,20 @@ public record Catalog(
     long lastNumber) {
   private static final int ATTEMPTS = 3;
 
-  /// Reads only the beginnings and ends of the files, so it misses damage in between.
+  /// Reads the catalog of an archive. It reads only the beginnings and ends of the files, so it
+  /// does not notice damage in between.
   public static Catalog read(Archive archive) throws IOException {
     return read(archive, null);
   }
 
-  /// Also checks the checksums of all frames.
+  /// Reads the catalog of an archive, and also verifies the checksums of all frames.
   ///
-  /// @param onChecked takes the size of each checked frame
+  /// @param onChecked receives the size of each checked frame
   public static Catalog check(Archive archive, LongConsumer onChecked) throws IOException {
     return read(archive, onChecked);
   }
 
-  /// Reads the catalog, and tries again if files have disappeared meanwhile. A running command may
+  /// Reads the catalog, and tries again if files have disappeared meanwhile. A running backup may
   /// be deleting a generation, whose files would be reported as missing.
   private static Catalog read(Archive archive, @Nullable LongConsumer onChecked)
       throws IOException {
@@ -75,8 +76,8 @@ public record Catalog(
     var unfinished = archive.among(listing, FileKind.PART);
     for (var head : scan.heads.values()) {
       long named = head.newestBase();
-      // A base from before the first log file is not reported as missing, because the retention has
-      // deleted it.
+      // A base that is older than the first log file is not reported as missing, because the
+      // retention policy has deleted it.
       if (named >= logs.firstKey() && !bases.containsKey(named) && !unfinished.containsKey(named)) {
         problems.add(missing(archive, FileKind.BASE, named));
       }
@@ -123,7 +124,8 @@ public record Catalog(
     return new Generation(archive, number, base, bytes, log);
   }
 
-  /// The stretch that a command can continue; null if the newest files are damaged or missing.
+  /// Returns the [Stretch] of log files that a backup can continue, or null if the newest files are
+  /// damaged or missing.
   public @Nullable Stretch open() {
     var last = stretches.isEmpty() ? null : stretches.getLast();
     return last != null && last.damage() == null && last.end().file() == lastNumber ? last : null;
@@ -135,7 +137,7 @@ public record Catalog(
     return open != null && open.files().containsKey(generation.number());
   }
 
-  /// The cluster that was archived last; null if no file tells.
+  /// Returns the identity of the cluster that was archived last, or null if no file reveals it.
   public LogHead.@Nullable Origin origin() {
     if (!stretches.isEmpty()) {
       return stretches.getLast().origin();
@@ -149,7 +151,7 @@ public record Catalog(
     return problems.stream().map(Problem::text).toList();
   }
 
-  /// The files in which the clock has stepped, oldest first.
+  /// Returns the log files during which the wall clock stepped, oldest first.
   public List<Stretch.File> steps() {
     return stretches.stream()
         .flatMap(each -> each.files().values().stream())
@@ -157,7 +159,7 @@ public record Catalog(
         .toList();
   }
 
-  /// Whether a running command has deleted a generation since this catalog was read.
+  /// Whether a running backup has deleted a generation since this catalog was read.
   public boolean hasExpired(Generation generation) throws IOException {
     var bases = archive.among(archive.files().list(), FileKind.BASE);
     return !bases.isEmpty() && bases.firstKey() > generation.number();

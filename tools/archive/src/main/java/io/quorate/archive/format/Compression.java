@@ -7,6 +7,8 @@ import io.quorate.base.MalformedException;
 public interface Compression {
   Bytes pack(Bytes content);
 
-  /// @param length the length of the content
+  /// Decompresses the content of a frame.
+  ///
+  /// @param length the length of the uncompressed content
   Bytes unpack(Bytes packed, int length) throws MalformedException;
 }

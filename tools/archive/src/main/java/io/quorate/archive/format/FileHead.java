@@ -15,8 +15,9 @@ import java.util.TreeMap;
 /// What the catalog needs from the head of a log file: its [LogHead] without the positions.
 ///
 /// @param length the size of the head's frame
-/// @param lastGroup see [Mark#lastGroup]
-/// @param isOld whether 0.7.0 has written the file, so that the clock may step within it
+/// @param lastGroup the highest number that a group is known to have had, as in [Mark#lastGroup]
+/// @param isOld whether version 0.7.0 wrote the file, in which case the clock may have stepped
+///   within it
 public record FileHead(
     long cluster,
     long number,
@@ -64,17 +65,20 @@ public record FileHead(
     return Frames.encode(INDEX.encode(List.copyOf(heads)), compression);
   }
 
-  /// The heads of an archive's index by their numbers; empty if it has no intact index.
+  /// Reads an archive's index file, and returns the heads in it by file number. The result is empty
+  /// if the archive has no intact index.
   static NavigableMap<Long, FileHead> readIndex(Archive archive, Map<String, Long> listing)
       throws IOException {
     NavigableMap<Long, FileHead> heads = new TreeMap<>();
     var name = archive.name(FileKind.INDEX, 0);
     if (listing.containsKey(name)) {
-      // The index may have grown since the listing.
+      // The index file may have grown since the files were listed, so its listed size is not used
+      // as a limit.
       try (var frames = new Frames(archive, name, 0, Long.MAX_VALUE)) {
         frames.next(INDEX).forEach(head -> heads.put(head.number, head));
       } catch (DamagedFileException e) {
-        // The log files themselves have the same heads.
+        // A damaged index is ignored, because the same heads can be read from the log files
+        // themselves.
       }
     }
     return heads;

@@ -4,24 +4,28 @@ package io.quorate.archive.format;
 /// suffix of the kind.
 public enum FileKind {
   LOG(".log"),
-  /// A base. It has the number of the log file with which its generation begins.
+  /// A base, which holds a snapshot of each group. It has the number of the log file with which its
+  /// generation begins.
   BASE(".base"),
   /// A base that is being saved or uploaded.
   PART(".base.part"),
-  /// The [FileHead]s of an uploaded archive. Its number is 0.
+  /// The index of an uploaded archive, which lists the [FileHead]s of its log files. The file's
+  /// number is 0.
   INDEX(".index"),
 
   // The following kinds are markers: only the name of such a file matters.
 
-  /// The generations before this number are being deleted.
+  /// A marker that says that the generations before its number are being deleted.
   EXPIRING(".expiring"),
-  /// Marks the archive that the last command in this directory has written. Its number is 0.
+  /// A marker for the archive that a backup has written last in this directory. The file's number
+  /// is 0.
   CURRENT(".current"),
-  /// An operator asks for a new base. Its number is 0.
+  /// A marker that says that an operator has asked for a new base. The file's number is 0.
   WANTED(".wanted"),
-  /// The last verification has passed, up to the log file with this number.
+  /// A marker that says that the last verification passed, up to the log file with the marker's
+  /// number.
   VERIFIED(".verified"),
-  /// The last verification has failed. Its number is 0.
+  /// A marker that says that the last verification failed. The file's number is 0.
   FAILED(".failed");
 
   private final String suffix;

@@ -29,6 +29,8 @@ public final class Frames implements Closeable {
   private long position;
   private boolean isUnreadable;
 
+  /// Creates a reader for the frames of a file between two offsets.
+  ///
   /// @param end the offset at which the last frame ends
   public Frames(Archive archive, String name, long from, long end) {
     this.archive = archive;
@@ -55,7 +57,7 @@ public final class Frames implements Closeable {
     return (int) checksum.getValue();
   }
 
-  /// The offset behind the last valid frame.
+  /// The offset just after the last valid frame that has been read.
   public long position() {
     return position;
   }
@@ -64,7 +66,7 @@ public final class Frames implements Closeable {
     return position < end;
   }
 
-  /// The content of the next frame.
+  /// Reads the next frame, verifies its checksum, and returns its unpacked content.
   public Bytes next() throws IOException, DamagedFileException {
     var header = nextHeader();
     var packed = take(header.packed);
@@ -121,7 +123,7 @@ public final class Frames implements Closeable {
     return header;
   }
 
-  /// The next bytes, or fewer at the end of the file.
+  /// Reads the next `length` bytes, or fewer at the end of the file.
   private Bytes take(int length) throws IOException, DamagedFileException {
     try {
       if (in == null) {
@@ -138,7 +140,7 @@ public final class Frames implements Closeable {
     return new DamagedFileException(name, "the frame at byte %s is not valid".formatted(position));
   }
 
-  /// Null unless the bytes begin with a valid header.
+  /// Parses a frame header. Returns null unless the bytes begin with a valid header.
   private static @Nullable Header headerOf(Bytes bytes) {
     var in = ByteBuffer.wrap(bytes.array(), bytes.offset(), bytes.length());
     if (bytes.length() < HEADER || in.getInt() != MAGIC) {

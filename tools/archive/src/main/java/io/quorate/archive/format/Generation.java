@@ -7,16 +7,17 @@ import org.jspecify.annotations.Nullable;
 /// A base, and the log that follows it.
 ///
 /// @param number the number of the base, and of its first log file
-/// @param log the stretch with that log file; null if the file is missing or damaged
+/// @param log the [Stretch] that contains that first log file; null if the file is missing or
+///   damaged
 public record Generation(
     Archive archive, long number, BaseIndex base, long baseBytes, @Nullable Stretch log) {
-  /// The time of the first moment that can be restored from it.
+  /// The time of the first moment that can be restored from this generation.
   public long from() {
     return base.time();
   }
 
-  /// The time of the last moment that can be restored from it. That includes the log of later
-  /// generations in the stretch.
+  /// The time of the last moment that can be restored from this generation's base. That includes
+  /// the log files of later generations in the same [Stretch].
   public long until() {
     if (log == null) {
       return from();
@@ -33,7 +34,7 @@ public record Generation(
     return log == null ? first() : at(log.end());
   }
 
-  /// The moment at a point of its log.
+  /// Returns the id of the moment at a point of this generation's log.
   public MomentId at(LogPoint point) {
     return new MomentId(new ArchiveId(base.cluster(), archive.id().suffix()), number, point, 0, 0);
   }
@@ -43,7 +44,8 @@ public record Generation(
     return file >= number && file <= last().point().file();
   }
 
-  /// Its log files, including those of later generations in the same stretch.
+  /// Returns the log files of this generation, including those of later generations in the same
+  /// [Stretch].
   public NavigableMap<Long, Stretch.File> files() {
     return log == null ? new TreeMap<>() : log.files().tailMap(number, true);
   }

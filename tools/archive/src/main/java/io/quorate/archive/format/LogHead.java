@@ -3,7 +3,8 @@ package io.quorate.archive.format;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 
-/// The first frame of a log file. With it, a command can continue the archive from this file alone.
+/// The first frame of a log file. It holds all that a backup needs to continue the archive from
+/// this file alone.
 ///
 /// @param number the number in the name of the file
 /// @param chain the number of the first file of its chain, which is a series of log files without a
@@ -23,7 +24,7 @@ public record LogHead(
     long newestBase,
     long time,
     Positions positions) {
-  /// Identifies a cluster, as the headers of its responses do.
+  /// Identifies a cluster by the same fields as the headers of the cluster's responses do.
   public record Origin(long cluster, Bytes disks) {}
 
   public static final Codec<LogHead> CODEC =

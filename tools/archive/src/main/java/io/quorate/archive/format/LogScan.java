@@ -13,33 +13,37 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Divides the log files of an archive into stretches. It reads the head of each file, and the
-/// marks of the last file of each stretch.
+/// Divides the log files of an archive into [Stretch]es, which are runs of consecutive files. It
+/// reads the head of each file, and the marks of the last file of each stretch.
 final class LogScan {
   final List<Stretch> stretches = new ArrayList<>();
   final NavigableMap<Long, FileHead> heads = new TreeMap<>();
   final Set<Problem> problems = new LinkedHashSet<>();
 
-  /// The highest number of a file, unless that file has nothing but a torn head.
+  /// The highest number of a log file. A last file that contains nothing but a torn head does not
+  /// count.
   long lastNumber;
 
   private final Archive archive;
   private final NavigableMap<Long, Long> sizes;
   private final @Nullable LongConsumer onChecked;
 
-  /// The files of the present stretch, without the one of [#head].
+  /// The files of the [Stretch] that is being scanned, except for the file that [#head] belongs to.
   private NavigableMap<Long, Stretch.File> files = new TreeMap<>();
 
   private @Nullable FileHead head;
 
-  /// The groups of the last head that was read from its file.
+  /// The positions of the groups in the last head that was read from a log file, rather than taken
+  /// from the index.
   private Positions groups = new Positions(0);
 
-  /// See [Positions#endedRevision].
+  /// The highest revision of any group that has ended, as in [Positions#endedRevision].
   private long endedRevision;
 
+  /// Scans the log files of an archive.
+  ///
   /// @param sizes the sizes of the log files, by their numbers
-  /// @param indexed heads that need not be read
+  /// @param indexed the heads that the archive's index has, which need not be read from their files
   /// @param onChecked see [Catalog#check]; null to skip the checksums within the files
   LogScan(
       Archive archive,
@@ -151,7 +155,9 @@ final class LogScan {
     problems.add(new Problem(FileKind.LOG, number, what));
   }
 
-  /// @param damage why the next file cannot follow; null if none is expected
+  /// Ends the current [Stretch], and reads the marks of its last file to find out where it ends.
+  ///
+  /// @param damage why the next file cannot continue the stretch; null if no next file is expected
   private void endStretch(@Nullable String damage) throws IOException {
     var why = damage;
     while (head != null) {
@@ -174,11 +180,11 @@ final class LogScan {
     }
   }
 
-  /// The valid part of a file.
+  /// A summary of the valid part of a log file.
   ///
   /// @param head the file's head, with its positions advanced past the marks; null if the head is
   ///   damaged
-  /// @param damage null if the file is intact, or only its end is torn
+  /// @param damage a description of the damage; null if the file is intact, or only its end is torn
   private record Marks(
       @Nullable LogHead head, int count, long until, long length, @Nullable String damage) {}
 
@@ -199,7 +205,8 @@ final class LogScan {
           until = mark.time();
         }
       } catch (DamagedFileException e) {
-        // A frame with valid checksums was written completely, so its file is not merely torn.
+        // A frame with valid checksums was written completely. So if such a frame is rejected, the
+        // file is damaged, and not merely torn.
         boolean isTorn = whole != null && frames.position() == length && frames.isAtTornEnd();
         damage = isTorn ? null : e.getMessage();
       }

@@ -19,7 +19,8 @@ public record Mark(
   ///
   /// @param end the position of the last entry
   /// @param featureLevel the highest feature level that a replay of the entries may need
-  /// @param entries in [io.quorate.consensus.Entry#LIST_CODEC]; empty if there are none
+  /// @param entries the entries, encoded with [io.quorate.consensus.Entry#LIST_CODEC]; empty if
+  ///   there are none
   public record Chunk(int group, Position end, long featureLevel, Bytes entries) {
     private static final Codec<Chunk> CODEC =
         Codec.of(

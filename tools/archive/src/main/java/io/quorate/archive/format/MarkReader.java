@@ -16,10 +16,11 @@ public final class MarkReader implements Closeable {
   private Positions positions = new Positions(0);
   private long time;
 
-  /// The size of the files before the present one.
+  /// The total size of the log files that were read before the current one.
   private long earlierBytes;
 
-  /// Reads from the beginning of a file up to a point, or to the end of the files.
+  /// Creates a reader that starts at the beginning of the file `first`, and stops at the point
+  /// `until` or at the end of the files.
   public MarkReader(
       Archive archive, NavigableMap<Long, Stretch.File> stretch, long first, LogPoint until) {
     var wanted = stretch.subMap(first, true, Math.max(first, until.file()), true);
@@ -32,7 +33,7 @@ public final class MarkReader implements Closeable {
         .willRead(wanted.keySet().stream().map(each -> archive.name(FileKind.LOG, each)).toList());
   }
 
-  /// The next mark; null at the end.
+  /// Reads the next mark, or returns null at the end.
   public @Nullable Mark next() throws IOException, DamagedFileException {
     while (frames == null || !frames.hasNext()) {
       if (!files.hasNext()) {
@@ -57,22 +58,22 @@ public final class MarkReader implements Closeable {
     return mark;
   }
 
-  /// The point after the last mark.
+  /// The point in the log just after the last mark that was read.
   public LogPoint point() {
     return point;
   }
 
-  /// The positions at that point.
+  /// The log positions of the groups after the last mark that was read.
   public Positions positions() {
     return positions;
   }
 
-  /// The time of that point.
+  /// The time of the reader's current [#point].
   public long time() {
     return time;
   }
 
-  /// The name of the file with that point.
+  /// The name of the log file that contains the reader's current [#point].
   public String file() {
     return archive.name(FileKind.LOG, point.file());
   }

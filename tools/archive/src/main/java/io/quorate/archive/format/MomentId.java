@@ -3,8 +3,8 @@ package io.quorate.archive.format;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Identifies a state that can be restored, without a name or a clock. It is the state of a base
-/// after the marks up to a point.
+/// Identifies a state that can be restored, without relying on a group's name or on a clock. The
+/// state is that of a base after the marks up to a point have been applied to it.
 ///
 /// @param base the number of that base
 /// @param group the number of one group; 0 for all groups
@@ -18,7 +18,7 @@ public record MomentId(ArchiveId archive, long base, LogPoint point, int group, 
               + ArchiveId.FORM
               + "):(\\d{1,10})\\.(\\d{1,10})\\.(\\d{1,9})(?::([1-9]\\d{0,8})r([1-9]\\d{0,17}))?");
 
-  /// Empty unless the text is an id.
+  /// Parses the id of a moment, or returns nothing if the text is not a valid id.
   public static Optional<MomentId> parse(String text) {
     var parts = TEXT.matcher(text);
     if (!parts.matches() || Long.parseLong(parts.group(2)) > Long.parseLong(parts.group(3))) {
@@ -41,7 +41,8 @@ public record MomentId(ArchiveId archive, long base, LogPoint point, int group, 
     return revision == 0;
   }
 
-  /// Such as `614c8ce891af7455-3fa9c2:1442.1500.18`, and `:3r8341` after it for one group.
+  /// Formats the id, such as `614c8ce891af7455-3fa9c2:1442.1500.18`. An id for a single group has a
+  /// suffix such as `:3r8341`.
   @Override
   public String toString() {
     var ofAll = "%s:%s.%s.%s".formatted(archive, base, point.file(), point.marks());

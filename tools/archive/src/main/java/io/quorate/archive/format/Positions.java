@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// For each group that has not ended, the log position up to which the marks of a chain reach.
+/// For each group that has not ended, the position in the group's log up to which its entries have
+/// been archived in a chain of log files.
 public final class Positions {
   /// A group number that no real group has. In the head of a log file, the entry with this number
   /// stands for all groups that have ended.
@@ -22,13 +23,17 @@ public final class Positions {
   private long endedRevision;
   private boolean knowsEndedGroups = true;
 
-  /// @param lastGroup later groups are read from their first entry
+  /// Creates positions that contain no group yet.
+  ///
+  /// @param lastGroup the highest group number so far. Groups with higher numbers are read from
+  ///   their first entry
   public Positions(int lastGroup) {
     this.lastGroup = lastGroup;
   }
 
-  /// Whether a mark can follow these positions: each of its chunks moves its group forward, and it
-  /// knows all groups so far. The writer checks that before a write, and the reader after its read.
+  /// Whether a mark can follow these positions: each of its chunks must move its group forward, and
+  /// the mark must know all groups so far. The writer checks this before it writes a mark, and the
+  /// reader after it has read one.
   public boolean areContinuedBy(Mark mark) {
     var reached = new TreeMap<Integer, Position>();
     for (var chunk : mark.chunks()) {
@@ -41,10 +46,10 @@ public final class Positions {
     return mark.lastGroup() >= lastGroup;
   }
 
-  /// Adds a mark that was read from a file, unless it does not [continue][#areContinuedBy] these
-  /// positions.
+  /// Advances these positions past a mark that was read from a file. Throws if the mark does not
+  /// [continue][#areContinuedBy] them.
   ///
-  /// @param number counts the marks of the file from 1
+  /// @param number the number of the mark within its file, starting at 1
   void addChecked(Mark mark, String file, long number) throws DamagedFileException {
     if (!areContinuedBy(mark)) {
       throw new DamagedFileException(
@@ -68,7 +73,7 @@ public final class Positions {
     }
   }
 
-  /// By the number of the group.
+  /// The position of each group, keyed by the group's number.
   public NavigableMap<Integer, Position> groups() {
     return Collections.unmodifiableNavigableMap(groups);
   }
@@ -82,18 +87,21 @@ public final class Positions {
     return endedRevision;
   }
 
+  /// Raises [#endedRevision()] to at least the given revision.
+  ///
   /// @param revision the highest revision of the groups that have ended before these positions
   public void raiseEndedRevision(long revision) {
     endedRevision = Math.max(endedRevision, revision);
     knowsEndedGroups = true;
   }
 
-  /// False for the head of a file that 0.7.0 has written.
+  /// Whether these positions include the highest revision of the groups that have ended. The head
+  /// of a file that version 0.7.0 wrote does not.
   boolean knowsEndedGroups() {
     return knowsEndedGroups;
   }
 
-  /// See [Mark#lastGroup].
+  /// The highest number that a group is known to have had, as in [Mark#lastGroup].
   public int lastGroup() {
     return lastGroup;
   }

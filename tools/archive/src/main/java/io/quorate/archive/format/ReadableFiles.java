@@ -8,7 +8,8 @@ import java.util.SortedMap;
 /// Port to a directory or a bucket with archives.
 
 public interface ReadableFiles {
-  /// A file has gone, or its storage knows that it is damaged. Other files may still be read.
+  /// Thrown if a file has disappeared, or its storage knows that it is damaged. Other files may
+  /// still be readable.
   final class UnreadableException extends IOException {
     public UnreadableException(String why) {
       super(why);
@@ -20,6 +21,7 @@ public interface ReadableFiles {
 
   InputStream read(String name, long offset) throws IOException;
 
-  /// Announces the next files that are read, in their order, so that they can be fetched together.
+  /// Announces which files will be read next, and in which order, so that they can be fetched
+  /// together.
   default void willRead(List<String> names) {}
 }

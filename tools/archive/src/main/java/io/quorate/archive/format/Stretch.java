@@ -3,12 +3,13 @@ package io.quorate.archive.format;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/// Log files of one chain that follow each other without a missing one.
+/// A run of log files of one chain that follow each other with no file missing.
 ///
-/// @param files by their numbers
+/// @param files the log files, by their numbers
 /// @param end the point after its last mark
 /// @param positions the positions of the groups at its end
-/// @param damage why the stretch ends before its chain; null if it does not
+/// @param damage why the stretch ends before its chain does; null if it reaches the end of the
+///   chain
 
 public record Stretch(
     NavigableMap<Long, File> files,
@@ -16,12 +17,13 @@ public record Stretch(
     LogPoint end,
     Positions positions,
     @Nullable String damage) {
-  /// @param until the time in the next head, which is that of the file's last mark
-  /// @param length its valid bytes
+  /// One log file of a [Stretch].
+  ///
+  /// @param until the time in the next file's head, which is the time of this file's last mark
+  /// @param length the length of the file's valid part, in bytes
   public record File(FileHead head, long until, long length) {
-    /// Version 0.7.0 sealed a file when the clock had moved by a minute in either direction. So the
-    /// times in a file of that version may lie up to this far outside the range that the heads
-    /// show.
+    /// How far the times in a log file of version 0.7.0 may lie outside the range that the heads
+    /// show. That version sealed a file when the clock had moved by a minute in either direction.
     private static final long OLD_RANGE_MILLIS = 120_000;
 
     /// Whether the file records a step of the clock: it has no marks, but the next head has another
@@ -30,7 +32,8 @@ public record Stretch(
       return length == head.length() && until != head.time();
     }
 
-    /// Whether the clock has stepped, as far as the heads tell.
+    /// Whether the wall clock stepped while this file was written, as far as the heads of this file
+    /// and the next one show.
     public boolean hasStep() {
       return isStep() || until < head.time();
     }
@@ -44,7 +47,7 @@ public record Stretch(
     }
   }
 
-  /// The time of its last mark.
+  /// The time of the last mark in this stretch.
   public long until() {
     return files.lastEntry().getValue().until;
   }

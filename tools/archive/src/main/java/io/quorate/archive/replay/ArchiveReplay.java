@@ -41,10 +41,11 @@ public final class ArchiveReplay implements Closeable {
   interface Observer {
     Observer NONE = new Observer() {};
 
-    /// The group has the state of the base, or is new.
+    /// Called when the replay opens a group, which either has the state of the base or is new.
     default void onOpened(ReplayedGroup group) {}
 
-    /// Clients can use the group from now on. A group that is being restored has no name yet.
+    /// Called when a group has its name, so that clients could use it from here on. A group that is
+    /// being restored has no name yet.
     default void onNamed(ReplayedGroup group) {}
 
     default void afterEntry(ReplayedGroup group, Arrival arrival) {}
@@ -65,8 +66,8 @@ public final class ArchiveReplay implements Closeable {
 
   /// The dependencies that all replays of an archive share.
   public record Ports(Workspace.Factory workspaces, Progress progress) {
-    /// Warns if the retention has deleted the generation during a replay. Its missing files then
-    /// look like damage, but are not.
+    /// Warns if the retention policy has deleted the generation during a replay. The generation's
+    /// missing files then look like damage, although they are not.
     ///
     /// @return whether the generation has expired
     boolean warnIfExpired(Catalog catalog, Generation generation) throws IOException {
@@ -98,7 +99,8 @@ public final class ArchiveReplay implements Closeable {
 
   private @Nullable MarkReader marks;
 
-  /// The point of the mark that is being applied. Between two marks, it is that of the last one.
+  /// The log point of the mark that is being applied. Between two marks, it is the point of the
+  /// last applied mark.
   private LogPoint point;
 
   private long time;
@@ -119,9 +121,9 @@ public final class ArchiveReplay implements Closeable {
     this.workspace = ports.workspaces.open();
   }
 
-  // The base
+  // The methods below load the groups from the base.
 
-  /// Loads the selected groups from the base. This must be called first.
+  /// Loads the selected groups from the base. This is the first step of a replay.
   void installBase() throws IOException, DamagedFileException {
     try {
       directory = install(ClusterPlan.DEFAULT_GROUP, GroupEntry.DEFAULT, null).store().groups();
@@ -205,12 +207,12 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  // The log
+  // The methods below apply the archived log.
 
-  /// Applies the marks up to a point, or until a group has [ended][ReplayedGroup#endAt]. It may be
-  /// called once.
+  /// Applies the marks up to a point, or until a group has [ended][ReplayedGroup#endAt]. This
+  /// method may be called only once.
   ///
-  /// @param isDone is asked before each mark
+  /// @param isDone is asked before each mark, and stops the replay if it returns true
   void advance(LogPoint until, BooleanSupplier isDone) throws IOException, DamagedFileException {
     long bytes =
         generation.files().values().stream()
@@ -282,7 +284,8 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  /// Whether a group is not wanted, or was deleted before the base.
+  /// Whether the replay leaves a group out, because it is not selected or was deleted before the
+  /// base.
   private boolean isLeftOut(int number) {
     return number <= directory.lastNumber() && !groups.containsKey(number);
   }
@@ -316,6 +319,8 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
+  /// Applies a group's next entry, if the entries that caused it have been applied.
+  ///
   /// @return false if the entry has to wait
   private boolean applyIfAllowed(ReplayedGroup group, Waiting next, Causes causes)
       throws DamagedFileException {
@@ -364,7 +369,7 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  // The result
+  // The methods below describe the result of the replay.
 
   Protection protectionOf(ReplayedGroup group) {
     boolean needsLogin =
@@ -390,7 +395,7 @@ public final class ArchiveReplay implements Closeable {
     return generation.at(other);
   }
 
-  /// The time of the last mark, even if the base is newer.
+  /// The time of the last mark that was read, even if the base is newer than that mark.
   long markTime() {
     return marks == null || generation.log() == null ? time : marks.time();
   }
@@ -406,7 +411,8 @@ public final class ArchiveReplay implements Closeable {
                     || logged.containsKey(each.number())));
   }
 
-  /// See [Mark#lagMillis].
+  /// How far the archive lagged behind the cluster at the last applied mark, as in
+  /// [Mark#lagMillis].
   long lagMillis() {
     return lagMillis;
   }

@@ -46,14 +46,19 @@ final class Causes {
   private final Map<Integer, ReplayedGroup> groups;
   private final ReplayedGroup ofDefault;
 
-  /// @param groups those that are replayed now, by their numbers. No entry waits for a group that
-  ///   has ended, or that the replay leaves out
+  /// Creates the checks for one replay.
+  ///
+  /// @param groups the groups that are currently replayed, by their numbers. No entry waits for a
+  ///   group that has ended, or that the replay leaves out
   Causes(Map<Integer, ReplayedGroup> groups) {
     this.groups = groups;
     this.ofDefault = requireNonNull(groups.get(ClusterPlan.DEFAULT_GROUP));
   }
 
-  /// @param heedsTransactions false if the result need not agree with other groups
+  /// Whether an entry of a group may be applied now, or must wait for its causes in other groups.
+  ///
+  /// @param heedsTransactions whether the steps of transactions across groups wait; false if the
+  ///   result need not agree with other groups
   boolean allow(ReplayedGroup group, Entry entry, boolean heedsTransactions) {
     if (isUnnamed(group.number()) && isLoaded(group)) {
       return false;
@@ -90,8 +95,8 @@ final class Causes {
     };
   }
 
-  /// Whether a group passes a test. A group that is not created yet fails every test, and one that
-  /// has ended or is left out passes every test.
+  /// Whether the group with this number satisfies a predicate. A group that has not been created
+  /// yet satisfies none, and a group that has ended or is left out of the replay satisfies all.
   private boolean holds(int number, Predicate<ReplayedGroup> test) {
     var group = groups.get(number);
     return group == null ? number <= ofDefault.store().groups().lastNumber() : test.test(group);

@@ -32,6 +32,8 @@ public final class Changes implements ArchiveReplay.Observer {
     GROUP_DELETED
   }
 
+  /// One archived change of a key, or the deletion of its group.
+  ///
   /// @param time the time of the first mark that has the change
   /// @param before the time of the last mark that lacks it
   /// @param allBefore the id of the moment of that mark, for all groups
@@ -45,8 +47,10 @@ public final class Changes implements ArchiveReplay.Observer {
       Kind kind,
       Bytes key) {}
 
+  /// The keys of a group, and the period, in which changes are searched for.
+  ///
   /// @param since the earliest time of a change, in milliseconds since 1970
-  /// @param until the latest such time
+  /// @param until the latest time of a change
   public record Query(String group, List<KeyRange> keys, long since, long until) {
     boolean has(Bytes key) {
       return keys.stream().anyMatch(each -> each.contains(key));
@@ -56,11 +60,11 @@ public final class Changes implements ArchiveReplay.Observer {
   private final Query query;
   private final Consumer<Change> receiver;
 
-  /// The changes of the present entry, without their times.
+  /// The changes that the entry being applied has made so far, without their times.
   private final List<Event> events = new ArrayList<>();
 
-  /// The first revision of the present entry whose write event was incomplete, so that the changes
-  /// must be read from the store's history; 0 if there is none.
+  /// The first revision of the entry being applied whose write event did not list all its changes,
+  /// so that they must be read from the store's history; 0 if there is none.
   private long unlistedFrom;
 
   private boolean hasReplayed;
@@ -72,8 +76,8 @@ public final class Changes implements ArchiveReplay.Observer {
     this.receiver = receiver;
   }
 
-  /// Passes the changes to the receiver in their order. Warns about the periods that the archive
-  /// does not cover.
+  /// Finds the changes that match a query, and passes them to the receiver in order. Warns about
+  /// the periods that the archive does not cover.
   ///
   /// @throws ArchiveException if the archive does not know the group
   public static void find(
@@ -117,7 +121,8 @@ public final class Changes implements ArchiveReplay.Observer {
                 .formatted(Archive.time(covered), Archive.time(next.from())));
   }
 
-  /// Replays some log files of a stretch. After damage, it continues with the next generation.
+  /// Searches the log files from `first` to `last` for changes, by replaying them. If it meets
+  /// damage, it continues with the next generation.
   private void search(
       ArchiveReplay.Ports ports,
       Catalog catalog,
@@ -138,6 +143,8 @@ public final class Changes implements ArchiveReplay.Observer {
     }
   }
 
+  /// Replays the queried group from the base of a generation up to a point.
+  ///
   /// @return the number of the last log file that the replay has reached
   private long replay(ArchiveReplay.Ports ports, Catalog catalog, Generation from, LogPoint until)
       throws IOException {
@@ -156,8 +163,8 @@ public final class Changes implements ArchiveReplay.Observer {
     }
   }
 
-  /// Begins to observe the group's writes only here, because the keys that a restore loads do not
-  /// count as changes.
+  /// Starts to observe a group's writes once the group has its name. It does not start earlier,
+  /// because the keys that a restore loads do not count as changes.
   @Override
   public void onNamed(ReplayedGroup group) {
     hasGroup = true;

@@ -31,10 +31,12 @@ public final class Extraction implements Closeable {
     void take(StoreSnapshot.Chunk chunk) throws IOException;
   }
 
-  /// An idle group is polled only every few seconds, so a lag below this is normal.
+  /// The largest lag of the archive that causes no warning. An idle group is polled only every few
+  /// seconds, so a smaller lag is normal.
   static final long USUAL_LAG_MILLIS = 15_000;
 
-  /// The next mark usually follows within this time.
+  /// The time within which one mark usually follows another. A longer gap before the requested time
+  /// causes a warning.
   private static final long USUAL_WAIT_MILLIS = 3_000;
 
   private final ArchiveReplay.Ports ports;
@@ -47,11 +49,13 @@ public final class Extraction implements Closeable {
   /// The revision of each group before [#endTransactions].
   private final Map<Integer, Long> archivedRevisions = new TreeMap<>();
 
-  /// See [#continueAbove].
+  /// The highest revision that is known from other archives. [#continueAbove] sets it.
   private long othersRevision;
 
-  /// @param id the moment. Unless its revision is 0, the replay of the selected group ends at that
-  ///   revision
+  /// Prepares the replay of one moment from the base of a generation.
+  ///
+  /// @param id the moment to extract. Unless its revision is 0, the replay of the selected group
+  ///   ends at that revision
   private Extraction(
       ArchiveReplay.Ports ports,
       Catalog catalog,
@@ -75,10 +79,10 @@ public final class Extraction implements Closeable {
     this.replay = new ArchiveReplay(ports, generation, selection, ending);
   }
 
-  /// Replays up to a moment. It begins with the newest base that gives the same state as the one
-  /// that the id names.
+  /// Replays an archive up to a moment. The replay begins with the newest base that leads to the
+  /// same state as the base that the id names.
   ///
-  /// @param group null for the groups of the id
+  /// @param group the name of the group to extract, or null for the groups that the id covers
   /// @throws ArchiveException if the moment cannot be restored
   public static Extraction of(
       ArchiveReplay.Ports ports, Catalog catalog, MomentId id, @Nullable String group)
@@ -120,6 +124,8 @@ public final class Extraction implements Closeable {
         && generation.base().partOf(group).filter(part -> part.revision() > revision).isPresent();
   }
 
+  /// Replays the log up to the requested moment.
+  ///
   /// @return false if the base is too new for the moment
   private boolean reaches(@Nullable String group) throws IOException {
     boolean isOwnBase = generation.number() <= id.base();
@@ -185,7 +191,8 @@ public final class Extraction implements Closeable {
     if (candidates.size() != 1 || !revisions.keepsItsGroup(candidates.getFirst())) {
       return of(ports, catalog, revisions.find(), group);
     }
-    // Only one group can fit, so no search is needed.
+    // Only one group of that name can have had the revision, so there is no need to search by
+    // replaying.
     return of(ports, catalog, candidates.getFirst().last().ofGroup(0, revision), group);
   }
 
@@ -216,7 +223,7 @@ public final class Extraction implements Closeable {
 
   /// Replays up to the last mark at or before a time.
   ///
-  /// @param group null for all groups
+  /// @param group the name of the group to extract, or null for all groups
   /// @throws ArchiveException unless exactly one moment has that time, and can be restored
   public static Extraction at(
       ArchiveReplay.Ports ports, Catalog catalog, long time, @Nullable String group)
@@ -290,7 +297,7 @@ public final class Extraction implements Closeable {
   ///
   /// @param bump if it is above 0, the snapshot has no history, and its revision is this much above
   ///   all archived revisions of the group and its successors. If it is empty, the restore will
-  ///   continue at the floor, which is a revision that it derives from the clock
+  ///   continue at the revision floor, which the restore derives from the clock
   /// @return the revision of the snapshot
   public long write(ReplayedGroup group, OptionalLong bump, Sink sink) throws IOException {
     endTransactions();

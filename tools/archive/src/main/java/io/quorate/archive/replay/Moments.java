@@ -13,7 +13,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds the id of a moment, or says why there is none or more than one.
+/// Finds the id of a restorable moment in an archive, or explains why no moment, or more than one,
+/// matches the request.
 public final class Moments {
   /// A moment that matches the requested time.
   ///
@@ -44,8 +45,8 @@ public final class Moments {
     return String.join("; ", catalog.problemTexts());
   }
 
-  /// The oldest generation of each stretch, and each generation without a log. Together they reach
-  /// all moments.
+  /// Returns the generations from which all moments can be reached: the oldest generation of each
+  /// [Stretch] of log files, and each generation without a log.
   List<Generation> beginnings() {
     var beginnings = new ArrayList<Generation>();
     for (var each : all()) {
@@ -56,12 +57,13 @@ public final class Moments {
     return beginnings;
   }
 
-  /// The id of the last mark. If the newest files are damaged, this fails, and the operator has to
-  /// name an earlier moment. Restoring that moment loses writes which another copy of the files may
-  /// still have.
+  /// Returns the id of the newest moment, which is that of the last mark. If the newest files are
+  /// damaged, this method throws, and the operator has to name an earlier moment explicitly,
+  /// because restoring that moment loses writes which another copy of the files may still have.
   public MomentId latest() {
     var newest = all().getLast();
-    // Version 0.7.0 gives the files of each cluster the same names, so a copy may mix them.
+    // Version 0.7.0 uses the same file names for every cluster, so a copied directory may mix the
+    // files of several clusters.
     if (all().stream().anyMatch(each -> each.base().cluster() != newest.base().cluster())) {
       throw ArchiveException.ofChoice(
           "the files belong to several clusters",
@@ -78,7 +80,7 @@ public final class Moments {
     return "--moment %s  %s".formatted(id, description);
   }
 
-  /// The last mark up to a time.
+  /// Returns the id of the last mark at or before a time.
   ///
   /// @throws ArchiveException if there is none, or if the clock has passed that time repeatedly
   public MomentId at(long time) throws IOException {
@@ -117,7 +119,10 @@ public final class Moments {
     }
   }
 
-  /// @return whether the base is still newer than any later mark with that time
+  /// Searches one log file for the moments that match a time, and adds them to `found`.
+  ///
+  /// @return whether later marks with that time must still be skipped, because they are older than
+  ///   the base
   private boolean findInFile(
       Generation generation, Stretch.File file, long time, boolean wasBeforeBase, List<Found> found)
       throws IOException {

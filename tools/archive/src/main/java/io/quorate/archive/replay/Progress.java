@@ -14,7 +14,7 @@ public interface Progress {
   /// @param done how many bytes of the step are done
   void onProgress(Step step, long done, long total);
 
-  /// Something that the operator should know, although the work continues.
+  /// Reports something that the operator should know, although the work continues.
   void warn(String line);
 
   /// Reports a damaged or missing file. The work continues without it, so the command must not

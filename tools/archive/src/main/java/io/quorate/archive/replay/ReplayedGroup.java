@@ -33,8 +33,10 @@ public final class ReplayedGroup {
   /// The revision of the store before each command of the last entry.
   private final NavigableSet<Long> commandStarts = new TreeSet<>();
 
-  /// @param first the era of a store that has applied nothing; null for `default`, whose base
-  ///   follows an entry
+  /// Wraps the store of a group for a replay.
+  ///
+  /// @param first the group's first era, which is used if the store has applied nothing; null for
+  ///   `default`, whose base always has an applied entry
   ReplayedGroup(int number, String name, KvStore store, @Nullable Era first, WorkQueue work) {
     var state = store.durableState();
     this.number = number;
@@ -97,12 +99,13 @@ public final class ReplayedGroup {
     }
   }
 
-  /// Applies a command that the log lacks. No entry may follow.
+  /// Applies an extra command that is not in the archived log. No log entry may be applied after
+  /// it.
   void append(Command command) {
     work.await(done -> tail.append(command.encode(), done));
   }
 
-  /// A hash of its whole state, after the store has finished its work in the background.
+  /// Returns a hash of the group's whole state, after the store has finished its background work.
   public long hash() {
     store.flush();
     work.drain();

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the groups of one name that have had a revision. A name passes to another group when its
-/// group is deleted or restored.
+/// Finds out which groups of a given name have had a given revision. There may be several, because
+/// a name passes to another group when its group is deleted or restored.
 final class Revisions {
   private final ArchiveReplay.Ports ports;
   private final Catalog catalog;
@@ -71,8 +71,8 @@ final class Revisions {
     return lastGroup == generation.files().firstEntry().getValue().head().lastGroup();
   }
 
-  /// The point at which a later generation begins: the next one, after `skipped` generations are
-  /// left out.
+  /// Returns the log point at which a later generation begins: the next generation if `skipped` is
+  /// 0, the one after it if `skipped` is 1, and so on.
   private LogPoint endOf(Generation generation, int skipped) {
     return catalog.generations().stream()
         .filter(each -> each.number() > generation.number())
@@ -82,7 +82,7 @@ final class Revisions {
         .orElse(LogPoint.END);
   }
 
-  /// Replays the candidates.
+  /// Replays the candidate generations, and returns the moment at which the group had the revision.
   ///
   /// @throws ArchiveException unless exactly one group has had the revision
   MomentId find() throws IOException {

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The groups that a replay is asked for. It always replays `default` too, for its directory.
 ///
-/// @param name null for any name
-/// @param number 0 for any number
+/// @param name the name of the requested group, or null for any name
+/// @param number the number of the requested group, or 0 for any number
 
 record Selection(@Nullable String name, int number) {
   static final Selection ALL = new Selection(null, 0);

@@ -27,6 +27,8 @@ public final class Verification {
   public record Interval(
       long generation, long from, long until, MomentId last, long lagMillis, int compared) {}
 
+  /// The result of a verification.
+  ///
   /// @param intervals what can be restored, oldest first
   /// @param problems a sentence for each damaged or missing file
   public record Result(List<Interval> intervals, List<String> problems) {}
@@ -39,10 +41,11 @@ public final class Verification {
   private final List<Interval> intervals = new ArrayList<>();
   private final Set<String> problems = new LinkedHashSet<>();
 
-  /// The oldest intact base that has been verified so far; null if there is none.
+  /// The generation with the oldest intact base that has been verified so far, or null if there is
+  /// none. The replay of an older generation is compared with that base.
   private @Nullable Generation next;
 
-  /// The state of each group in that base, by the group's number.
+  /// The state of each group in the base of [#next], by the group's number.
   private Map<Integer, Recorded> recorded = new TreeMap<>();
 
   private Verification(ArchiveReplay.Ports ports, Catalog catalog) {
@@ -53,7 +56,7 @@ public final class Verification {
   /// Verifies the wanted generations, the newest first. In that order, the replay of an older
   /// generation can also cover the log of a damaged base.
   ///
-  /// @param isWanted takes the number of a generation
+  /// @param isWanted tells from the number of a generation whether to verify it
   public static Result of(ArchiveReplay.Ports ports, Catalog catalog, LongPredicate isWanted)
       throws IOException {
     var verification = new Verification(ports, catalog);
@@ -75,7 +78,10 @@ public final class Verification {
     return new Result(verification.intervals, List.copyOf(verification.problems));
   }
 
-  /// @param replaysLog false if only the base is needed, for the generation before it
+  /// Loads the base of a generation, replays its log, and compares the result with the next base.
+  ///
+  /// @param replaysLog false if only the base is needed, as the state with which the previous
+  ///   generation is compared
   private void verify(Generation generation, boolean replaysLog) throws IOException {
     var successor = next != null && generation.reaches(next.number()) ? next : null;
     var comparison = new Comparison(successor, successor == null ? new TreeMap<>() : recorded);
@@ -128,8 +134,8 @@ public final class Verification {
 
     @Override
     public void onOpened(ReplayedGroup group) {
-      // A base that was taken within an entry cannot be compared, because a replay cannot stop
-      // there.
+      // A snapshot that was taken in the middle of an entry's commands cannot be compared, because
+      // a replay cannot stop there.
       if (isInBase && group.store().durableState().appliedCommands() == 0) {
         ofOwnBase.put(group.number(), new Recorded(group.applied(), group.hash()));
       }
@@ -153,7 +159,7 @@ public final class Verification {
       }
       expected.remove(group.number());
       if (group.applied() > state.applied || (isInBase && !ofOwnBase.containsKey(group.number()))) {
-        return; // The next base came from a replica that lagged.
+        return; // The next base came from a lagging replica, so it cannot be compared.
       } else if (group.hash() == state.hash) {
         matches++;
       } else {

@@ -7,13 +7,13 @@ import java.io.IOException;
 
 /// Port to the empty storage of one replay.
 public interface Workspace extends Closeable {
-  /// Each replay gets a new workspace.
+  /// Creates workspaces. Each replay gets a new one.
   interface Factory {
     Workspace open() throws IOException;
   }
 
   KvStores stores();
 
-  /// The worker of those stores.
+  /// The work queue that runs the background work of this workspace's stores.
   WorkQueue work();
 }

@@ -20,11 +20,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Keeps a copy of an archive in a bucket, and expires the copy by generation.
+/// Keeps a copy of an archive in a bucket, and deletes expired generations from that copy.
 ///
-/// Its calls block. One thread calls [#sendLog] repeatedly, and another one calls [#sendRest], so
-/// that a large base does not delay the newest marks. It never replaces a file with a shorter one,
-/// and never deletes a file from the bucket just because the directory has lost it.
+/// The methods of this class block. One thread calls [#sendLog] repeatedly, and another one calls
+/// [#sendRest], so that a large base does not delay the newest marks. An upload never replaces a
+/// file with a shorter one, and never deletes a file from the bucket just because the directory has
+/// lost it.
 public final class Upload {
   private final Archive local;
   private final Archive copy;
@@ -33,25 +34,26 @@ public final class Upload {
   private final long fileMillis;
   private final Consumer<String> log;
 
-  /// The sizes of the files in the bucket, by their names. The lock of this object guards it.
+  /// The sizes of the files in the bucket, by their names. This object's monitor guards the map.
   private final Map<String, Long> uploaded = new TreeMap<>();
 
-  /// The heads of the log files in the directory and in the bucket. The lock of this object guards
-  /// them too.
+  /// The heads of the log files in the directory and in the bucket. This object's monitor guards
+  /// the map.
   private final NavigableMap<Long, FileHead> heads = new TreeMap<>();
 
-  /// [#sendLog] uploads the log files from this one on, and [#sendRest] those before it.
+  /// The number of the log file that divides the work: [#sendLog] uploads the log files from this
+  /// number on, and [#sendRest] those before it.
   private volatile long tail;
 
-  /// The newest base in the bucket from which an upload has found the end of the archive to be
-  /// restorable; 0 if there is none.
+  /// The number of the newest base in the bucket from which the end of the archive was found to be
+  /// restorable after an upload; 0 if there is none.
   private volatile long restorableBase;
 
   private long indexed;
 
-  /// Reads what the bucket has.
+  /// Prepares the upload of an archive, by reading which files the bucket already has.
   ///
-  /// @param fileMillis see [Ages]
+  /// @param fileMillis the age at which a log file is sealed, as in [Ages]
   /// @throws IOException also if the copy has files that do not come from this directory
   public Upload(
       Archive local, Bucket bucket, long retentionMillis, long fileMillis, Consumer<String> log)
@@ -143,10 +145,10 @@ public final class Upload {
     return false;
   }
 
-  /// Uploads the newest base or older log file that the bucket lacks. If there is none, it expires
-  /// old generations.
+  /// Uploads the newest of the bases and older log files that the bucket lacks. If the bucket lacks
+  /// none, deletes its expired generations instead.
   ///
-  /// @return whether it has uploaded a file
+  /// @return whether a file was uploaded
   public boolean sendRest() throws IOException {
     var listing = local.files().list();
     var bases = local.among(listing, FileKind.BASE);
@@ -177,7 +179,7 @@ public final class Upload {
     return false;
   }
 
-  /// The base of the oldest generation that the retention keeps; 0 if it keeps all.
+  /// Returns the number of the oldest base that the retention policy keeps, or 0 if it keeps all.
   private long oldestKept(Collection<Long> localBases) {
     var known = headsNow();
     var ages = new Ages(fileMillis, known.values());
@@ -248,7 +250,8 @@ public final class Upload {
         heads.put(number, head);
       }
     } catch (DamagedFileException e) {
-      // The archiver reports the damage. A reader of the copy finds it as well.
+      // A damaged head is ignored here, because the archiver reports the damage, and a reader of
+      // the copy finds it as well.
     }
   }
 
@@ -272,7 +275,7 @@ public final class Upload {
     uploaded.put(copy.name(kind, number), length);
   }
 
-  /// -1 if the bucket lacks the file.
+  /// Returns the size of a file in the bucket, or -1 if the bucket lacks the file.
   private synchronized long sizeOf(FileKind kind, long number) {
     return uploaded.getOrDefault(copy.name(kind, number), -1L);
   }

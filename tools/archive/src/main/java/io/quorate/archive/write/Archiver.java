@@ -30,10 +30,14 @@ import org.jspecify.annotations.Nullable;
 /// A chain is a series of log files without a gap in the entries. All generations of a chain share
 /// its log files, so the old generation continues while a new base is saved.
 public final class Archiver {
+  /// The settings of a continuous backup.
+  ///
   /// @param retentionMillis how far back in time every moment stays restorable
   /// @param baseMillis the longest time between two bases
   public record Settings(long retentionMillis, long baseMillis, Limits limits) {}
 
+  /// The limits on times and sizes that decide when marks, log files and bases are written.
+  ///
   /// @param fileMillis a log file is sealed at this age
   /// @param fileBytes a log file is sealed at this size
   /// @param minLogBytes a log that has grown larger than its base triggers a new base, but only if
@@ -51,8 +55,8 @@ public final class Archiver {
     }
   }
 
-  /// The first pause after saving a base has failed. The pause doubles with each failure, because
-  /// each attempt briefly blocks the cluster's writes.
+  /// The initial pause before a failed base is saved again. The pause doubles with each failure,
+  /// because each attempt briefly blocks the cluster's writes.
   private static final long FIRST_PAUSE_MILLIS = 1_000;
 
   private static final long MAX_PAUSE_MILLIS = 600_000;
@@ -74,7 +78,8 @@ public final class Archiver {
   private LogHead.@Nullable Origin origin;
   private LogReaders readers;
 
-  /// See [Status.End#firstBase]; 0 while no intact base leads to the newest mark.
+  /// The number of the oldest base from which the newest mark can be restored, as in
+  /// [Status.End#firstBase]; 0 while no intact base leads to that mark.
   private long firstBase;
 
   private @Nullable BaseWriter saving;
@@ -170,8 +175,9 @@ public final class Archiver {
     return new LogReaders(source, loop, new Events(), null, loop.elapsed(), endedRevision);
   }
 
-  /// Creates readers that continue at the end of the existing archive. If the clock is behind the
-  /// last mark, it has stepped back. A step forward cannot be told from a pause of the command.
+  /// Creates log readers that continue at the end of the existing archive. If the wall clock is
+  /// behind the time of the last mark, it has stepped back. A step forward cannot be distinguished
+  /// from a pause of the backup.
   private LogReaders readAfter(Stretch open) {
     long pause = clock.now() - open.until();
     if (pause <= -WallClock.MIN_STEP_MILLIS) {
@@ -217,7 +223,8 @@ public final class Archiver {
             end);
   }
 
-  /// Writes the entries that have arrived, and stops. No further call to the cluster begins.
+  /// Writes a last mark with the entries that have arrived, and stops the archiver. No call to the
+  /// cluster begins afterwards.
   void stop() {
     if (!isStopped) {
       mark();
@@ -238,7 +245,7 @@ public final class Archiver {
     }
   }
 
-  // The log
+  // The methods below write the log files.
 
   /// Writes the next mark, with the entries that have arrived since the last one.
   ///
@@ -255,8 +262,8 @@ public final class Archiver {
     require(readers.marked().areContinuedBy(mark), "a restore point does not continue the archive");
     long completeAt = loop.elapsed() - mark.lagMillis();
     try {
-      // Before a new chain has begun, the mark is not written, because the chain needs no entries
-      // from before its base.
+      // While no chain of log files has begun, the mark is discarded, because a new chain needs no
+      // entries from before its base.
       if (log.hasChain()) {
         if (log.isDue(settings.limits)) {
           roll();
@@ -327,9 +334,10 @@ public final class Archiver {
     }
   }
 
-  // The directory
+  // The methods below inspect the archive's directory.
 
-  /// Looks for damage, and for the files that other commands leave for this one.
+  /// Inspects the archive's directory for damage, and for the marker files that other commands
+  /// leave for the running backup.
   private void inspect() {
     try {
       var request = archive.name(FileKind.WANTED, 0);
@@ -393,7 +401,7 @@ public final class Archiver {
     }
   }
 
-  // The bases
+  // The methods below save new bases.
 
   private boolean isBaseDue() {
     var base = generations.newest();
@@ -449,7 +457,7 @@ public final class Archiver {
     long ageMark = Math.max(log.ageMark(), ages.at(clock.now()));
     generations.add(new Generations.Base(number, writer.time(), ageMark, writer.length()));
     try {
-      roll(); // Its head names the new base.
+      roll(); // The head of the new log file names the new base.
       inspect(files.list());
     } catch (IOException e) {
       onWriteFailure(String.valueOf(e.getMessage()));

@@ -17,8 +17,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `quorate backup run`. It finds the archive of the cluster that answers, or begins a
-/// new one beside the archives of other clusters. It also begins a new one if its files are
-/// removed.
+/// new one beside the archives of other clusters. It also begins a new archive if the files of the
+/// current one are removed.
 public final class BackupRun {
   /// Port to the locks in the directory.
   public interface Locks {
@@ -44,14 +44,16 @@ public final class BackupRun {
   private final Archiver.Settings settings;
   private int suffix;
 
-  /// The archives with the id of the cluster that have not been tried yet.
+  /// The archives that have the cluster's id, and that this run has not yet tried to continue.
   private final Deque<Archive> candidates = new ArrayDeque<>();
 
   private long cluster;
   private volatile long failures;
   private volatile @Nullable Archiver archiver;
 
-  /// @param suffix a random [ArchiveId#suffix] above 0, in case an archive needs one
+  /// Prepares a run of the backup.
+  ///
+  /// @param suffix a random [ArchiveId#suffix] above 0, in case an archive needs a new id
   public BackupRun(
       ArchiveFiles files,
       Compression compression,
@@ -72,7 +74,8 @@ public final class BackupRun {
   /// Asks the cluster for its id, and then opens its archive. This must be the first call on the
   /// loop.
   ///
-  /// This and later actions on the loop throw [UncheckedIOException] if no archive can be opened.
+  /// This method and later actions on the loop throw [UncheckedIOException] if no archive can be
+  /// opened.
   public void start() {
     source.read(
         OptionalInt.empty(),
@@ -148,7 +151,8 @@ public final class BackupRun {
     if (archive.id().suffix() != 0) {
       return archive;
     }
-    var id = new ArchiveId(cluster, suffix % ArchiveId.MAX_SUFFIX + 1); // not that of a new archive
+    // differs from the suffix that a new archive would get
+    var id = new ArchiveId(cluster, suffix % ArchiveId.MAX_SUFFIX + 1);
     files.touch(Archives.idFile(id));
     return new Archive(id, "", files, compression);
   }
@@ -181,7 +185,7 @@ public final class BackupRun {
     return (present == null ? Status.NONE : present.status()).withFailures(failures);
   }
 
-  /// See [Archiver#stop].
+  /// Stops the archiver, if there is one, as [Archiver#stop] describes.
   public void stop() {
     var present = archiver;
     if (present != null) {

@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// Writes the snapshots of a base to a file with a temporary name. One thread uses it.
+/// Writes the snapshots of a base to a file with a temporary name. Only one thread writes through
+/// it.
 public final class BaseWriter {
   private static final int FRAME_BYTES = 1 << 20;
 
@@ -30,7 +31,7 @@ public final class BaseWriter {
   private long forced;
   private long time;
 
-  /// The revision of the present snapshot; 0 before its first frame.
+  /// The revision of the snapshot that is being written; 0 before its first frame.
   private long revision;
 
   private volatile boolean isAbandoned;
@@ -41,7 +42,7 @@ public final class BaseWriter {
     this.file = file;
   }
 
-  /// Takes the next bytes of a snapshot.
+  /// Appends the next bytes of the current group's snapshot.
   public void add(Bytes bytes) throws IOException {
     if (isAbandoned) {
       throw new IOException("its log has a gap");
@@ -108,7 +109,7 @@ public final class BaseWriter {
     return isAbandoned;
   }
 
-  /// See [BaseIndex#time].
+  /// The time of the base, as in [BaseIndex#time].
   long time() {
     return time;
   }

@@ -15,9 +15,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The complete generations of an archive. It deletes only whole ones, the oldest first, and never
-/// the last intact one.
+/// Tracks the complete generations of an archive, and deletes old ones. It deletes only whole
+/// generations, the oldest first, and never the last intact one.
 final class Generations {
+  /// A complete base of the archive.
+  ///
   /// @param ageMark the time of the base on the scale of [Ages], which leaves out steps of the
   ///   clock
   record Base(long number, long time, long ageMark, long bytes) {}
@@ -39,7 +41,8 @@ final class Generations {
     this.loop = loop;
     for (var each : catalog.generations()) {
       // The base was taken at some time while its first log file was written. It is dated at the
-      // end of that file, so that an error only keeps the previous generation longer.
+      // end of that file, so that the inaccuracy can only keep the previous generation longer than
+      // needed.
       long ageMark = ages.beginningOf(each.number() + 1);
       bases.add(new Base(each.number(), each.from(), ageMark, each.baseBytes()));
       if (each.log() == null) {

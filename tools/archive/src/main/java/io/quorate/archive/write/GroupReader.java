@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Polls the log of one group, with one call at a time.
 final class GroupReader {
-  /// The pause between two calls. With it, a busy group is read in a few large calls, which cost
-  /// its nodes less than many small ones.
+  /// The pause between two polls of a group's log. Because of it, a busy group is read in a few
+  /// large calls, which cost its nodes less than many small ones.
   private static final long PAUSE_MILLIS = 200;
 
-  /// A call waits for new entries for as long as its group has already been idle, but within these
-  /// limits. The maximum is needed because a node that hangs is noticed only after that wait.
+  /// The limits for how long a poll waits for new entries. Within them, a poll waits for as long as
+  /// its group has already been idle. The maximum is needed because a node that hangs is noticed
+  /// only after that wait.
   private static final long MIN_WAIT_MILLIS = 1_000;
 
   private static final long MAX_WAIT_MILLIS = 10_000;
@@ -46,7 +47,9 @@ final class GroupReader {
   /// The applied index after that barrier.
   private long barrierIndex;
 
-  /// @param currentAt see [#currentAt]
+  /// Creates the reader of one group's log.
+  ///
+  /// @param currentAt the initial value of [#currentAt]
   GroupReader(
       LogReaders all,
       Source source,
@@ -67,7 +70,7 @@ final class GroupReader {
     return position != null;
   }
 
-  /// Whether the next calls may find a gap.
+  /// Whether it is still unclear if the group's log has a gap, which the next calls may find.
   boolean isInDoubt() {
     return isInDoubt;
   }
@@ -81,8 +84,8 @@ final class GroupReader {
     return currentAt;
   }
 
-  /// Whether this reader has all entries that its group decided before the given number of group
-  /// deletions was known.
+  /// Whether this reader has all entries that its group had decided by the time that `deletions`
+  /// deleted groups were known.
   boolean hasPassed(int deletions) {
     return barrierDeletions == deletions && position != null && position.index() >= barrierIndex;
   }
@@ -136,6 +139,8 @@ final class GroupReader {
     loop.after(PAUSE_MILLIS, this::poll);
   }
 
+  /// Handles a node's response to a poll of the log.
+  ///
   /// @param deletions the number of deleted groups that were known when the call began
   private void onResponse(ReadLogResponse response, int deletions) {
     if (isStopped || !all.isOwnCluster(response.getHeader())) {
@@ -150,9 +155,9 @@ final class GroupReader {
     }
   }
 
-  /// Handles the answer that the next entry is gone. It counts as a gap only after each node has
-  /// been asked, because the node that answered may be unable to reach one that still has the
-  /// entry.
+  /// Handles a node's answer that it no longer has the next entry. The log counts as having a gap
+  /// only after each node has been asked, because the node that answered may be unable to reach a
+  /// node that still has the entry.
   private void onGone() {
     isInDoubt = true;
     if (++goneAnswers > source.nodes()) {

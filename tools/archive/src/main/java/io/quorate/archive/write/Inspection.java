@@ -20,10 +20,10 @@ final class Inspection {
   private static final long STEP_BYTES = 8 << 20;
   private static final int STEP_FILES = 100;
 
-  /// The rest after a pass lasts this many times as long as the pass took.
+  /// The pause after a pass over the files, as a multiple of the time that the pass took.
   private static final int REST_FACTOR = 10;
 
-  /// A file, and the size that it must have at least.
+  /// A file that the generation must contain, with its minimum size.
   ///
   /// @param framesEnd the offset at which its last frame ends
   private record Expected(String name, long size, long framesEnd) {}
@@ -32,7 +32,7 @@ final class Inspection {
   private final Loop loop;
   private final long minRestMillis;
 
-  /// The files that the present pass has not finished.
+  /// The files that the current inspection pass has not finished checking.
   private final Deque<Expected> unread = new ArrayDeque<>();
 
   private long generation;
@@ -56,6 +56,8 @@ final class Inspection {
     return files;
   }
 
+  /// Checks that each file of a generation exists and has at least its expected size.
+  ///
   /// @return a sentence about the first file that is missing or too short; null if there is none
   @Nullable String checkSizes(Generations.Base base, LogWriter log, Map<String, Long> listing) {
     for (var file : filesOf(base, log)) {
@@ -95,7 +97,10 @@ final class Inspection {
     }
   }
 
-  /// @return the number of bytes that it has read
+  /// Checks the next frames of the first unfinished file, until at least `bytes` are read or the
+  /// file ends.
+  ///
+  /// @return the number of bytes that were read
   private long checkFirstFile(long bytes) throws IOException, DamagedFileException {
     var file = unread.getFirst();
     long from = offset;

@@ -27,22 +27,24 @@ final class LogReaders {
 
     void onOtherLog(int group);
 
-    /// No node has the next entry of a group.
+    /// Reports a gap in a group's log: no node has its next entry.
     void onGap(int group);
 
     void onFailure(String what);
 
-    /// So many entries wait that the next mark should be written at once.
+    /// Reports that the waiting entries have reached half of their size limit, so the next mark
+    /// should be written immediately.
     void onMuchWaiting();
   }
 
-  /// The limit for the bytes of entries that wait for a mark, and also for those that calls in
-  /// flight may return.
+  /// The maximum total size of the entries that wait for a mark. The same limit applies to the
+  /// entries that the calls in flight may return.
   private static final int MAX_BYTES = 16 << 20;
 
   private static final int MIN_SHARE = 16 << 10;
 
-  /// A group counts as far behind after this time. A busy group is often behind for a shorter time.
+  /// How long a group's reader must lag before it counts as far behind. The reader of a busy group
+  /// often lags for a shorter time.
   private static final long FAR_BEHIND_MILLIS = 2_000;
 
   private final Source source;
@@ -57,8 +59,8 @@ final class LogReaders {
   private long waitingBytes;
   private boolean hasNews;
 
-  /// The positions at the last mark. In a new chain, this is null until the group `default` has
-  /// answered.
+  /// The log positions of the groups at the last mark. In a new chain, this field is null until the
+  /// group `default` has answered.
   private @Nullable Positions marked;
 
   /// The applied index of `default` that [#lastGroup] and [#isRestoring] come from; -1 at first.
@@ -67,9 +69,11 @@ final class LogReaders {
   private int lastGroup;
   private boolean isRestoring;
 
+  /// Creates the readers for a new chain, or for the continuation of an existing one.
+  ///
   /// @param marked the positions of the chain to continue; null for a new chain
   /// @param markedAt the time of those positions, as a reading of [Loop#elapsed]
-  /// @param endedRevision a new chain inherits this [Positions#endedRevision]
+  /// @param endedRevision the [Positions#endedRevision] that a new chain inherits
   LogReaders(
       Source source,
       Loop loop,
@@ -104,9 +108,9 @@ final class LogReaders {
     readers.values().forEach(GroupReader::stop);
   }
 
-  // For the archiver
+  // The methods below are called by the [Archiver].
 
-  /// The positions at the last mark.
+  /// The log positions of the groups at the last mark.
   Positions marked() {
     return requireNonNull(marked);
   }
@@ -161,7 +165,7 @@ final class LogReaders {
     hasNews = false;
   }
 
-  // For the readers
+  // The methods below are called by the [GroupReader]s.
 
   private boolean isMuchWaiting() {
     return waitingBytes >= MAX_BYTES / 2;
@@ -178,7 +182,8 @@ final class LogReaders {
     return deletions;
   }
 
-  /// How many bytes a reader may ask for. The readers that are behind share a budget of their own.
+  /// Returns how many bytes a reader may request in one call. The readers that lag behind share a
+  /// separate budget.
   int shareOf(GroupReader reader) {
     long sharing =
         reader.isBehind()

@@ -32,7 +32,7 @@ final class LogWriter {
   /// The number of the newest file; 0 if there is none.
   private long number;
 
-  /// The time in the head of that file.
+  /// The time in the head of the newest log file.
   private long begunAt;
 
   private long markedAt;
@@ -40,7 +40,7 @@ final class LogWriter {
   /// The sum of the clock steps, in milliseconds, that no file records yet.
   private long step;
 
-  /// Null unless marks may be appended to the newest file.
+  /// The newest log file while marks may be appended to it, and otherwise null.
   private ArchiveFiles.@Nullable Output file;
 
   /// The number of the first file of the chain; 0 if the next file begins a chain.
@@ -66,7 +66,7 @@ final class LogWriter {
     return number;
   }
 
-  /// The durable bytes of the newest file.
+  /// The length of the durable part of the newest log file.
   long length() {
     return lengths.getOrDefault(number, 0L);
   }
@@ -98,8 +98,8 @@ final class LogWriter {
     step += millis;
   }
 
-  /// The time for the next mark. Unless the clock steps, it is later than that of the previous
-  /// mark, so no two marks share a time.
+  /// Returns the time for the next mark. Unless the clock steps, that time is later than the time
+  /// of the previous mark, so no two marks share a time.
   long timeOfNextMark(long now) {
     return hasChain() ? Math.max(now, markedAt + step + 1) : now;
   }
@@ -145,6 +145,8 @@ final class LogWriter {
     markedAt = mark.time();
   }
 
+  /// Appends one frame to the newest log file, and forces it to disk.
+  ///
   /// @return the length of the frame
   private int write(Bytes content) throws IOException {
     var frame = Frames.encode(content, archive.compression());

@@ -1,6 +1,6 @@
 package io.quorate.archive.write;
 
-/// Port to the time, and to the log of the command.
+/// Port to the clocks, the timers and the log output of the backup command.
 public interface Loop {
   /// The wall clock, in milliseconds since 1970. It may step.
   long now();

@@ -5,7 +5,8 @@ import io.quorate.api.quorate.ReadLogResponse;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
-/// Port to the cluster. Each call ends with one callback on the loop, never within the call.
+/// Port to the cluster that is backed up. Each call ends with exactly one callback, which runs on
+/// the loop and never before the call has returned.
 public interface Source {
   /// The number of nodes that can be asked.
   int nodes();
@@ -13,7 +14,7 @@ public interface Source {
   /// Reads the next entries of a group's log.
   ///
   /// @param node the index of the node to ask, modulo the number of nodes; empty for any node
-  /// @param failed takes the reason
+  /// @param failed receives the reason if the call fails
   void read(
       OptionalInt node,
       ReadLogRequest request,

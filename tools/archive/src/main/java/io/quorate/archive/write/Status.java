@@ -26,7 +26,9 @@ public record Status(
     @Nullable End end) {
   static final Status NONE = new Status(0, 0, 0, 0, 0, 0, 0, false, null);
 
-  /// @param earlier the failures before the archive was opened
+  /// Returns this status with earlier failures added to its count.
+  ///
+  /// @param earlier the number of failures before the archive was opened
   Status withFailures(long earlier) {
     return new Status(
         markTime,

@@ -6,12 +6,13 @@ import java.util.function.LongSupplier;
 /// when asked to, so that a step never goes unnoticed.
 
 final class WallClock {
-  /// A smaller change is followed silently, like the drift of the clock.
+  /// The smallest change of the wall clock that counts as a step. A smaller change is followed
+  /// silently, as drift.
   static final long MIN_STEP_MILLIS = 1_000;
 
   private final Loop loop;
 
-  /// The wall clock minus the monotonic one.
+  /// The wall clock minus the monotonic clock, in milliseconds.
   private long offset;
 
   WallClock(Loop loop) {
@@ -19,14 +20,14 @@ final class WallClock {
     this.offset = loop.now() - loop.elapsed();
   }
 
-  /// Adopts the present time of the wall clock.
+  /// Adopts the current time of the real wall clock.
   ///
-  /// @return by how much it has stepped; 0 if it has not
+  /// @return by how many milliseconds the wall clock has stepped; 0 if it has not
   long follow() {
     long before = loop.elapsed();
     long step = loop.now() - before - offset;
     if (loop.elapsed() - before > MIN_STEP_MILLIS / 10) {
-      return 0; // The process has paused between the readings.
+      return 0; // A pause between the clock readings would look like a step.
     }
     offset += step;
     return Math.abs(step) < MIN_STEP_MILLIS ? 0 : step;
@@ -36,12 +37,15 @@ final class WallClock {
     return timeAt(loop.elapsed());
   }
 
+  /// Converts a reading of the monotonic clock to wall-clock time.
+  ///
   /// @param elapsed a reading of [Loop#elapsed]
   long timeAt(long elapsed) {
     return elapsed + offset;
   }
 
-  /// A clock for any thread, which ignores later steps.
+  /// Returns a wall clock that any thread may read. It keeps running, but ignores later steps of
+  /// the real clock.
   LongSupplier frozen() {
     long present = offset;
     return () -> loop.elapsed() + present;

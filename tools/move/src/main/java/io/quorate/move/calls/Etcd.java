@@ -25,14 +25,14 @@ import java.util.regex.Pattern;
 
 /// The etcd from which the data move.
 public final class Etcd implements AutoCloseable {
-  /// The lowest possible key. It also serves the reads for which any key will do, because it is
+  /// The lowest possible key. It is also used in reads for which any key will do, because it is
   /// unlikely to have a value.
   public static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
-  /// How long a page of keys may take, on either side.
+  /// The time limit for reading one page of keys, from etcd or from Quorate.
   static final Duration PAGE_TIME = Duration.ofMinutes(1);
 
-  /// An alarm as the status shows it.
+  /// Matches an alarm in the error texts of a member's status response.
   private static final Pattern ALARM =
       Pattern.compile("(?:memberID:\\s*([0-9]{1,20})\\s+)?alarm:\\s*(NOSPACE|CORRUPT)");
 
@@ -43,7 +43,10 @@ public final class Etcd implements AutoCloseable {
   private long lastOutage;
   private int interruptions;
 
-  /// @param cluster the id that each answer must have; 0 for that of the first answer
+  /// Creates the client for the etcd that is being moved.
+  ///
+  /// @param cluster the cluster id that each answer must have; 0 to accept the id of the first
+  ///   answer
   public Etcd(Side.Settings settings, long cluster, Clock clock) {
     this.cluster = cluster;
     var headers = new TreeMap<String, String>();
@@ -99,7 +102,8 @@ public final class Etcd implements AutoCloseable {
         .build();
   }
 
-  /// Does some work at a member that has applied all that etcd had committed.
+  /// Runs some work against an up-to-date member: one that has applied everything that etcd had
+  /// committed.
   public <T> T atCurrentMember(Function<MemberClient, T> work) {
     return members.atOne(member -> {
       var _ = revisionAt(member);
@@ -115,8 +119,8 @@ public final class Etcd implements AutoCloseable {
     });
   }
 
-  /// Finds the compacted revision by bisection. A watch from the first revision would report it
-  /// directly, but would make etcd scan all history if there is no compaction.
+  /// Finds etcd's compacted revision by binary search. A watch from the first revision would report
+  /// that revision directly, but would make etcd scan all its history if it has never compacted.
   ///
   /// @return 0 if etcd has not compacted
   public long compacted(long newest) {
@@ -149,8 +153,8 @@ public final class Etcd implements AutoCloseable {
   }
 
   /// Counts the occasions on which etcd may have been restored from a backup: no member has
-  /// answered, or the Raft log has become shorter. The cluster id and the revision cannot show
-  /// that, because a restored etcd has the same id, and may have a higher revision.
+  /// answered, or the Raft log has become shorter. The cluster id and the revision cannot reveal a
+  /// restore, because a restored etcd has the same id, and may have a higher revision.
   public int interruptions() {
     long index = atCurrentMember(MemberClient::status).getRaftIndex();
     long outage = members.lastOutage();
@@ -242,7 +246,8 @@ public final class Etcd implements AutoCloseable {
             .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
             .findFirst();
       } catch (MoveException e) {
-        // The connection has broken. Or with --listen-client-http-urls, this port has only gRPC.
+        // The metrics could not be fetched: either the connection has broken, or this port serves
+        // only gRPC because etcd runs with --listen-client-http-urls.
       }
     }
     return OptionalLong.empty();

@@ -34,7 +34,7 @@ public final class EtcdCalls {
       List.of(
           "Auth/Authenticate", "Auth/UserList", "Auth/UserGet", "Auth/RoleList", "Auth/RoleGet");
 
-  /// Begins and ends the pause of a cut-over.
+  /// The call that begins and ends the pause of etcd's writes during a cut-over.
   public static final String PAUSE = "Maintenance/Alarm";
 
   private EtcdCalls() {}

@@ -9,9 +9,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Reads the leases of etcd. Its watches do not report them.
+/// Reads the leases of etcd. They must be read separately, because etcd's watches do not report
+/// them.
 public final class EtcdLeases {
-  /// How many calls run in parallel. Each lease needs a call of its own.
+  /// How many calls for the TTLs of leases run in parallel. Each lease needs a call of its own.
   private static final int CALLS_AT_ONCE = 256;
 
   private EtcdLeases() {}
@@ -26,7 +27,9 @@ public final class EtcdLeases {
     return ids;
   }
 
-  /// @param known TTLs by lease id, which are taken without a call. A client may have granted such
+  /// Reads the leases that a member of etcd has, with their TTLs.
+  ///
+  /// @param known TTLs by lease id, which are reused without a call. A client may have granted such
   ///   an id again with another TTL, so the cut-over passes an empty map
   /// @return the granted TTL of each lease, by its id
   public static Map<Long, Long> read(Etcd etcd, MemberClient member, Map<Long, Long> known) {

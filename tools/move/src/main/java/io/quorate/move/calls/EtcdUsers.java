@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.OptionalLong;
 
-/// Notices changes of etcd's users and roles. Its watches do not report them.
+/// Detects changes of etcd's users and roles, which etcd's watches do not report.
 ///
 /// etcd has a metric that counts each change of users and roles, except `auth enable`. If a member
 /// shows no metrics, the users and roles are listed instead. That costs an entry of the Raft log
@@ -18,12 +18,17 @@ import java.util.OptionalLong;
 public final class EtcdUsers {
   private static final String REVISION = "etcd_debugging_auth_revision";
 
-  /// @param hash changes when a user or a role does
-  /// @param isListed whether it comes from the list, and so misses new passwords
+  /// A fingerprint of etcd's users and roles.
+  ///
+  /// @param hash a hash that changes when a user or a role does
+  /// @param isListed whether the hash comes from listing the users instead of from the metric, and
+  ///   so misses new passwords
   public record State(long hash, boolean isListed) {}
 
   private EtcdUsers() {}
 
+  /// Reads the current fingerprint of etcd's users and roles.
+  ///
   /// @param known an earlier hash, which may save a call
   public static State read(Etcd etcd, long known) {
     return etcd.atCurrentMember(member -> {
@@ -31,8 +36,8 @@ public final class EtcdUsers {
       if (revision.isEmpty()) {
         return new State(hashOfList(member), true);
       }
-      // The metric counts `auth disable`. So if authentication was on and the count is unchanged,
-      // it is still on, and no call is needed.
+      // The metric counts `auth disable`. So if authentication was on and the metric is unchanged,
+      // authentication is still on, and no call is needed to check that.
       boolean isEnabled = hash(true, revision) == known || isEnabled(member);
       return new State(hash(isEnabled, revision), false);
     });

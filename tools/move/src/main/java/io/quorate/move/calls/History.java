@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// All changes after one position, up to another.
+/// All changes of keys after one position in etcd's history, up to another position.
 public record History(Position from, List<KeyChange> changes, Position to) {
   public static final Codec<History> CODEC =
       Codec.of(
@@ -38,12 +38,14 @@ public record History(Position from, List<KeyChange> changes, Position to) {
       this.pieces = pieces;
     }
 
-    /// Sets the size of the next pieces. Above the default, a node may refuse them.
+    /// Sets the maximum size of the next pieces. A node may refuse a piece that is larger than the
+    /// default.
     public void setMaxBytes(int limit) {
       maxBytes = limit;
     }
 
-    /// The position of the last change, or the end of its revision.
+    /// How far the history is complete: the position of the last added change, or the end of its
+    /// revision.
     public Position position() {
       return to;
     }

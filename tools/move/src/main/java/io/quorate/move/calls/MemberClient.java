@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The only way to call a member of etcd or Quorate. It logs in whenever the member asks for that.
-/// It also keeps calls away from the wrong side, because etcd and Quorate serve at the same
-/// addresses, one after the other.
+/// The client for one member of etcd or Quorate, through which all calls of a move go. It logs in
+/// whenever the member asks for that. It also keeps calls away from the wrong side, because etcd
+/// and Quorate serve at the same addresses, one after the other.
 ///
 /// The Java client is not suitable here, because a move needs calls at a particular member, and
 /// fields that the client hides.
@@ -67,7 +67,7 @@ public final class MemberClient implements AutoCloseable {
       requests.forEach(request -> EtcdCalls.require(method, request));
     } else if (method.getFullMethodName().startsWith("etcdserverpb.")) {
       // If the URL led to etcd instead of Quorate, this call of etcd's API could change etcd's
-      // users. So a call that only Quorate accepts is sent first.
+      // users. To rule that out, a call that only Quorate accepts is sent first.
       var _ = call(EtcdMoveGrpc.getStateMethod(), MoveStateRequest.getDefaultInstance());
     }
     return withLogin(token -> link.call(method, requests, headersWith(token), timeout));
@@ -95,7 +95,8 @@ public final class MemberClient implements AutoCloseable {
     });
   }
 
-  /// Opens a stream without a watch, which ends when the member closes this connection.
+  /// Opens a watch stream that has no watch on it. The stream ends when the member closes this
+  /// connection.
   public Link.Responses<WatchResponse> openIdleStream() {
     return link.open(WatchGrpc.getWatchMethod(), null, headers);
   }
@@ -109,7 +110,7 @@ public final class MemberClient implements AutoCloseable {
     return link.get(path, side.settings.timeout());
   }
 
-  /// Calls without a login.
+  /// Sends a call without logging in and without a token.
   <Q, A> A send(MethodDescriptor<Q, A> method, Q request) {
     EtcdCalls.require(method, request);
     return link.call(method, List.of(request), headers, side.settings.timeout()).getFirst();
@@ -123,7 +124,9 @@ public final class MemberClient implements AutoCloseable {
     return all;
   }
 
-  /// @param attempt takes the token
+  /// Runs a call, and logs in and repeats it if the member asks for a login.
+  ///
+  /// @param attempt makes the call with the given token
   private <T> T withLogin(Function<String, T> attempt) {
     for (int logins = 0; ; logins++) {
       var token = side.token;
@@ -162,6 +165,8 @@ public final class MemberClient implements AutoCloseable {
         || (token.isEmpty() && e.is(Failure.USER_NOT_FOUND));
   }
 
+  /// Logs in with the first of the configured logins that the member accepts.
+  ///
   /// @return the token; empty if authentication is off
   private String logIn() {
     for (var logins = side.settings.logins().iterator(); ; ) {

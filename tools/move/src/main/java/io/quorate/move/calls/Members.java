@@ -14,13 +14,15 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The members of one side. Work goes to the member that has answered last, and to the others if it
-/// fails. So all work must be safe to repeat. Two threads may use this class.
+/// The members of one side of a move, which is either etcd or Quorate. Work goes to the member that
+/// answered most recently, and to the other members if that one fails. So all work must be safe to
+/// repeat. Two threads may use this class.
 public final class Members implements AutoCloseable {
-  /// How long failed work is retried. This outlasts an election, and the restart of a member.
+  /// How long failed work is retried. This time is longer than an election, and the restart of a
+  /// member.
   public static final Duration PATIENCE = Duration.ofSeconds(20);
 
-  /// The pause after all members have failed.
+  /// The pause before the next attempt, after a call has failed at all members.
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Side side;
@@ -34,6 +36,8 @@ public final class Members implements AutoCloseable {
   /// a fault, and is reported at once.
   private volatile boolean hasAnswered;
 
+  /// Creates the clients for the members that the operator has named.
+  ///
   /// @param headers the metadata of each call
   Members(Side side, Map<String, String> headers, Clock clock) {
     this.side = side;
@@ -75,7 +79,7 @@ public final class Members implements AutoCloseable {
     return lastOutage;
   }
 
-  /// The next work begins at another member.
+  /// Makes the next work begin at a different member.
   public void skip() {
     current = (current + 1) % connections.size();
   }
@@ -84,7 +88,8 @@ public final class Members implements AutoCloseable {
     return atOne(member -> member.call(method, request));
   }
 
-  /// Does all of some work at one member.
+  /// Runs a piece of work entirely at one member. If it fails there, the whole work is repeated at
+  /// the next member.
   public <T> T atOne(Function<MemberClient, T> work) {
     var name = side.isEtcd ? "etcd" : "Quorate";
     for (long start = clock.nanos(); ; clock.sleep(PAUSE)) {
@@ -130,8 +135,8 @@ public final class Members implements AutoCloseable {
             .thenComparing(each -> each.isTransient() && !isLasting(each)));
   }
 
-  /// Whether the member will not serve the call soon. Its failure then says little about the other
-  /// members.
+  /// Whether a failure shows that this member will not serve the call any time soon. Such a failure
+  /// says little about the other members.
   private static boolean isLasting(MoveException e) {
     return e.is(Failure.NOT_FOR_LEARNER, Failure.UNKNOWN_METHOD);
   }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /// cannot be mistaken for a real one, and an attempt that ends late cannot lift the pause of the
 /// next one.
 public record Pause(Etcd etcd, long id) {
-  /// The first half of each id: "quor" in ASCII.
+  /// The upper half of the made-up member id of each pause: "quor" in ASCII.
   private static final long MARK = 0x71756f72L;
 
   /// The state of etcd during a pause.
@@ -25,6 +25,8 @@ public record Pause(Etcd etcd, long id) {
   /// @param leases the TTL of each lease, by its id
   public record Frozen(long revision, Map<Long, Long> leases) {}
 
+  /// Returns the pause that belongs to one attempt of a cut-over.
+  ///
   /// @param token the token that the move has in the phase `PAUSED`
   public static Pause of(Etcd etcd, long token) {
     return new Pause(etcd, MARK << Integer.SIZE | Integer.toUnsignedLong((int) token));
@@ -45,7 +47,7 @@ public record Pause(Etcd etcd, long id) {
     return !alarms.isEmpty() && alarms.stream().allMatch(Pause::isPause);
   }
 
-  /// The pauses of all attempts.
+  /// Returns the pauses that are active in etcd, from any attempt of a cut-over.
   public static List<Pause> all(Etcd etcd) {
     return etcd.alarms().stream()
         .filter(Pause::isPause)
@@ -66,6 +68,8 @@ public record Pause(Etcd etcd, long id) {
     var _ = etcd.atCurrentMember(member -> change(member, AlarmRequest.AlarmAction.DEACTIVATE));
   }
 
+  /// Raises or clears the alarm of this pause.
+  ///
   /// @param member a member that has just answered with the right cluster id
   private AlarmResponse change(MemberClient member, AlarmRequest.AlarmAction action) {
     return member.call(

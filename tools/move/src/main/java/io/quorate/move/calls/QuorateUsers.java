@@ -103,7 +103,7 @@ public record QuorateUsers(Members members, Clock clock) {
           AuthRoleAddRequest.newBuilder().setName(role.name()).build());
     }
     if (role.isRoot()) {
-      return; // it may do everything
+      return; // the role `root` may do everything, so it needs no permissions
     }
     var wanted =
         role.permissions().stream()
@@ -147,7 +147,8 @@ public record QuorateUsers(Members members, Clock clock) {
         addAgain(name, "");
       }
     } else if (!exists || !setPassword(name, hash)) {
-      addAgain(name, "%x%x".formatted(clock.random(), clock.random())); // this call takes no hash
+      // a random password for now: adding a user takes no hash
+      addAgain(name, "%x%x".formatted(clock.random(), clock.random()));
       var _ = setPassword(name, hash);
     }
   }
@@ -167,7 +168,9 @@ public record QuorateUsers(Members members, Clock clock) {
                 AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role).build()));
   }
 
-  /// @param password empty for none
+  /// Deletes a user, and adds it again.
+  ///
+  /// @param password the user's password, or empty for none
   private void addAgain(String user, String password) {
     delete(user);
     change(
@@ -179,7 +182,9 @@ public record QuorateUsers(Members members, Clock clock) {
             .build());
   }
 
-  /// @return false if the user was added without a password
+  /// Sets a user's password from its hash.
+  ///
+  /// @return false if the user was added without a password, so that none can be set
   private boolean setPassword(String user, String hash) {
     var encoded = Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.UTF_8));
     try {

@@ -12,17 +12,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// One side of a move, etcd or Quorate, and how a command reaches it. All connections to a side
-/// share one token, because a learner of etcd accepts a token, but no login.
+/// share one token, because a learner of etcd accepts a token, but cannot serve a login.
 public final class Side {
   /// A user with a password.
   public record Login(String name, String password) {
-    /// Leaves out the password.
+    /// Returns the user's name, without the password.
     @Override
     public String toString() {
       return name;
     }
   }
 
+  /// The settings with which a command connects to one side of a move.
+  ///
   /// @param urls the members that the operator has named
   /// @param logins the users to try, in order
   /// @param timeout the timeout of a single call
@@ -31,7 +33,8 @@ public final class Side {
   final boolean isEtcd;
   final Settings settings;
 
-  /// Empty before the first login, and without authentication.
+  /// The authentication token that all connections to this side share. It is empty before the first
+  /// login, and if authentication is off.
   volatile String token = "";
 
   Side(boolean isEtcd, Settings settings) {
@@ -47,6 +50,8 @@ public final class Side {
     return connect(url, new TreeMap<>());
   }
 
+  /// Creates the client for one member of this side.
+  ///
   /// @param headers the metadata of each call
   MemberClient connect(Url url, Map<String, String> headers) {
     return new MemberClient(this, url, network().connect(url, url.host(), true), headers);

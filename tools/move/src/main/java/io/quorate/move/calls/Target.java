@@ -61,8 +61,8 @@ public final class Target implements AutoCloseable {
     return group.equals(GroupEntry.DEFAULT);
   }
 
-  /// Logs in before the first call. Otherwise a call that the user of the client certificate may
-  /// make would run as that user, and `default` would mean that user's group.
+  /// Logs in before the first call. Without an early login, any call that the client certificate's
+  /// user is allowed to make would run as that user, and `default` would mean that user's group.
   public void logIn() {
     var _ = members.atOne(MemberClient::loggedIn);
   }
@@ -75,9 +75,9 @@ public final class Target implements AutoCloseable {
     return isDefault() || Boolean.TRUE.equals(isTenant);
   }
 
-  /// Reads the group's owner, users and roles. It also renews the answer of [#getsUsers].
+  /// Reads the group's owner, users and roles. It also refreshes the cached answer of [#getsUsers].
   ///
-  /// @return null while some node is too old for the users of tenants
+  /// @return null while some node is too old to support the users of tenants
   public @Nullable TenantUsers readTenant() {
     var found = members.atOne(Target::tenantAt);
     isTenant = found.map(TenantUsers::owner).isPresent();
@@ -100,7 +100,8 @@ public final class Target implements AutoCloseable {
     }
   }
 
-  /// Fails unless the group has an owner, because its users would belong to the cluster otherwise.
+  /// Reads the group's owner, users and roles. Fails if the group has no owner, because users that
+  /// are copied to such a group would belong to the whole cluster.
   public TenantUsers requireTenant() {
     var tenant = readTenant();
     if (tenant == null || tenant.owner() == null) {
@@ -113,17 +114,17 @@ public final class Target implements AutoCloseable {
     return members;
   }
 
-  /// The state as this process has last read or changed it.
+  /// The state of the move, as this process last read or changed it.
   public Following state() {
     return state;
   }
 
-  /// The last revision that the group has completely.
+  /// The last revision of etcd for which the group has all changes.
   public long revision() {
     return state.position().completeRevision();
   }
 
-  /// Whether [#state] was read at all.
+  /// Whether this process has read the move's [#state] from the group yet.
   public boolean isLoaded() {
     return isLoaded;
   }
@@ -132,14 +133,15 @@ public final class Target implements AutoCloseable {
     return cluster;
   }
 
-  /// Reads the state, whichever process has changed it.
+  /// Reads the state of the move from the group, and accepts it even if another process has changed
+  /// it.
   public Following load() {
     state = decode(ask(false));
     isLoaded = true;
     return state;
   }
 
-  /// Reads the state, and fails if another process has changed the phase.
+  /// Reads the state of the move again, and fails if another process has changed the phase.
   ///
   /// @return the TTL of each lease, by its id
   public Map<Long, Long> refresh() {
@@ -204,7 +206,7 @@ public final class Target implements AutoCloseable {
     state = state.after(change);
   }
 
-  /// Sends changes, unless the group is known to have them.
+  /// Sends changes of etcd's keys to the group, unless the group is known to have them already.
   public void feed(History history, long sourceRevision) {
     if (history.to().isAfter(state.position())) {
       feed(

@@ -11,14 +11,15 @@ import io.quorate.store.state.snapshot.StoreImport;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The users and roles of an etcd, as a tenant gets them.
+/// The users and roles of an etcd, converted to the form in which a tenant of Quorate gets them.
 public record TenantImport(List<User> users, List<Role> roles) {
-  /// A placeholder for the numbers that the cluster will choose. Its encoding is at least as long
-  /// as theirs.
+  /// A placeholder for the numbers that the cluster will assign in users and roles. Its encoding is
+  /// at least as long as that of any real number, so sizes are not underestimated.
   private static final int SOME_NUMBER = Integer.MAX_VALUE;
 
-  /// Gives all users and roles their full names. If etcd has both `app` and `app@shop`, the second
-  /// wins, because programs switch to that login before a live migration.
+  /// Converts etcd's users and roles by giving them their full names, `NAME@GROUP`. If etcd has
+  /// both `app` and `app@shop`, the latter is used, because programs switch to that login before a
+  /// live migration.
   public static TenantImport of(StoreImport.Users ofEtcd, String group) {
     var users = new TreeMap<String, User>();
     for (var user : ofEtcd.users()) {
@@ -48,7 +49,7 @@ public record TenantImport(List<User> users, List<Role> roles) {
   /// the tenant keeps. Also fails if one of their names is taken outside the tenant.
   ///
   /// @param keepsOthers whether the tenant keeps the users and roles that etcd lacks
-  /// @param allUsers the names in the whole cluster
+  /// @param allUsers the names of the users in the whole cluster
   public void check(
       TenantUsers present, boolean keepsOthers, List<String> allUsers, List<String> allRoles) {
     var sizes = new TreeMap<String, Long>();

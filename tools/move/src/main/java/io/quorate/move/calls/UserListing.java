@@ -9,9 +9,9 @@ import io.quorate.api.AuthUserListRequest;
 import io.quorate.api.auth.Permission;
 import java.util.List;
 
-/// Reads the users and roles of either side. Each call needs the role `root`.
+/// Reads the users and roles of etcd or of Quorate. Each call needs the role `root`.
 public record UserListing(Caller caller) {
-  /// A [MemberClient], or all [Members] of a side.
+  /// Sends a call, either to one [MemberClient] or to any of the [Members] of a side.
   public interface Caller {
     <Q, A> A call(MethodDescriptor<Q, A> method, Q request);
   }

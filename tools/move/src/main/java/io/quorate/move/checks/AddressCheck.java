@@ -7,7 +7,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks that the clients of etcd will reach the group at their old URLs, with their old trust.
+/// Checks that the clients of etcd will reach the group at their old URLs, and that their old TLS
+/// settings will trust the nodes.
 record AddressCheck(Side etcd, Target target, List<NodeFacts> nodes, Findings findings) {
 
   void run(Collection<Url> oldUrls) {
@@ -91,8 +92,8 @@ record AddressCheck(Side etcd, Target target, List<NodeFacts> nodes, Findings fi
     }
   }
 
-  /// Connects to the node as a client of the old URL would. All client URLs of a node have the same
-  /// certificate.
+  /// Connects to a node as a client of the old URL would, and returns the error if that fails. It
+  /// is enough to try one URL, because all client URLs of a node have the same certificate.
   private Optional<String> certificateError(NodeFacts node, Url old) {
     return node.url().isTls()
         ? etcd.refusal(node.url(), old.host(), true)

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /// Everything that can be checked before a cut-over. The checks change nothing in etcd.
 public final class Checks {
-  /// The most user names that a finding lists. More would make its line unreadable.
+  /// The maximum number of user names that a finding lists. More would make its line unreadable.
   private static final int MAX_NAMES = 10;
 
   private static final String AUTHENTICATION_IS_OFF =
@@ -39,7 +39,9 @@ public final class Checks {
     this.log = migration.log();
   }
 
-  /// @param roster is filled by this call
+  /// Runs all checks, and returns their findings.
+  ///
+  /// @param roster the inventory of etcd's members, which this call fills
   public Findings run(EtcdInventory roster, Feeder feeder) {
     roster.survey(findings);
     checkAlarms();

@@ -29,10 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// @param voters the addresses of all members that serve clients, because their flags may differ
 record ClientCheck(
     Side etcd, Side quorate, List<OldAddress> voters, List<NodeFacts> nodes, Findings findings) {
-  /// On both sides, a message may be this much larger than `--max-request-bytes`.
+  /// How much a gRPC message may exceed `--max-request-bytes`, both in etcd and in Quorate.
   private static final int MESSAGE_OVERHEAD = 512 << 10;
 
-  /// A field that no message of etcd has, so etcd ignores it.
+  /// The number of the protobuf field that pads a request to a given size. No message of etcd has
+  /// this field, so etcd ignores it.
   private static final int PADDING_FIELD = 1_000;
 
   void run() {
@@ -73,7 +74,8 @@ record ClientCheck(
     int before = findings.count();
     for (var node : nodes) {
       if (etcdAdmits && !admitsStrangers(quorate, node.url())) {
-        // A URL that is taken over without TLS asks for no certificate.
+        // The node needs no warning if it takes over a URL without TLS, because such a URL asks for
+        // no certificate.
         if (node.takeovers().isEmpty() || node.takeovers().stream().allMatch(Url::isTls)) {
           findings.warn(
               "etcd admits clients without a certificate, but the node %s refuses them: compare"
@@ -134,8 +136,9 @@ record ClientCheck(
     }
   }
 
-  /// A transaction that tests the limit of operations. They are in its failure branch, so etcd
-  /// counts them but never runs them: a transaction without a condition always succeeds.
+  /// Builds a transaction that tests the limit on the number of operations. The operations are in
+  /// its failure branch, so etcd counts them but never runs them: a transaction without a condition
+  /// always succeeds.
   private static TxnRequest transactionOf(int operations) {
     var read =
         RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(Etcd.FIRST_KEY));
@@ -194,8 +197,8 @@ record ClientCheck(
     return quota < 0 ? Long.MAX_VALUE : quota;
   }
 
-  /// Looks for keys in etcd's v2 API, and for nodes that lack the JSON gateway. The gRPC calls need
-  /// no check, because Quorate has all that clients need. It has no v2 API.
+  /// Looks for keys in etcd's v2 API, which Quorate does not have, and for nodes that lack the JSON
+  /// gateway. The gRPC calls need no check, because Quorate has all those that clients need.
   private void checkApis() {
     int before = findings.count();
     for (var member : voters) {

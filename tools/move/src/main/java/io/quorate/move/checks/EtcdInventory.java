@@ -23,14 +23,14 @@ import java.util.stream.Collectors;
 public final class EtcdInventory implements AutoCloseable {
   /// The members and URLs that the operator has told the command to ignore.
   ///
-  /// @param members names, or ids in hexadecimal
+  /// @param members the members to ignore, by name or by id in hexadecimal
   /// @param urls URLs to ignore. Such a URL also stands for a member if that member advertises no
   ///   other URL, and if no other member advertises it
   public record Ignored(List<String> members, List<String> urls) {}
 
   /// An address at which a member was seen.
   ///
-  /// @param member its name and id, for messages
+  /// @param member the member's name and id, for messages
   public record Watched(OldAddress address, long id, String member) {}
 
   /// The placeholder for the URL of an ignored member in the stored list of members.
@@ -60,7 +60,8 @@ public final class EtcdInventory implements AutoCloseable {
     return clientUrls;
   }
 
-  /// Whether a member belonged to etcd when the cut-over began. Version 0.7.0 has stored no ids.
+  /// Whether a member belonged to etcd when the cut-over began. If version 0.7.0 began it, no ids
+  /// are stored, and every member counts as known.
   public boolean knows(long id) {
     return names.containsKey(id) || names.containsKey(0L);
   }
@@ -81,7 +82,8 @@ public final class EtcdInventory implements AutoCloseable {
     return ignored.members.stream().anyMatch(word -> isNamed(id, word));
   }
 
-  /// Asks who answers at each URL that etcd advertises or that the operator has named.
+  /// Finds out which server answers at each URL that etcd advertises or that the operator has
+  /// named.
   public void survey(Findings findings) {
     var members = migration.etcd().memberList();
     members.forEach(member -> names.put(member.getID(), member.getName()));
@@ -209,8 +211,9 @@ public final class EtcdInventory implements AutoCloseable {
     }
   }
 
-  /// The entries for [Following.Source#addresses]: a URL, an id and a name each. A repeated
-  /// cut-over needs them, because it cannot ask a stopped etcd.
+  /// Encodes the members as entries for [Following.Source#addresses], each with a URL, an id and a
+  /// name. A repeated cut-over needs these entries, because it cannot ask a stopped etcd for its
+  /// members.
   public List<String> encode() {
     var entries = new ArrayList<String>();
     names.forEach((id, name) -> {
@@ -221,7 +224,8 @@ public final class EtcdInventory implements AutoCloseable {
     return entries;
   }
 
-  /// Takes the result of [#encode], or the plain URLs of version 0.7.0.
+  /// Restores the members from the result of [#encode], or from the plain URLs that version 0.7.0
+  /// stored.
   public void restore(List<String> entries) {
     for (var entry : entries) {
       var words = (entry.contains(" ") ? entry : entry + " 0 ").split(" ", 3);

@@ -10,9 +10,11 @@ import java.util.stream.Stream;
 ///
 /// @param passed the checks that ran and passed. A check that could not run is a warning or a
 ///   problem
-/// @param problems each forbids the cut-over
-/// @param accepted the risks whose findings are only warnings
-@SuppressWarnings("AnnotateFormatMethod") // the module does not depend on those annotations
+/// @param problems the findings that each forbid the cut-over
+/// @param accepted the risks that the operator has accepted, so that their findings are only
+///   warnings
+// this module does not depend on Error Prone's annotations
+@SuppressWarnings("AnnotateFormatMethod")
 public record Findings(
     List<String> passed, List<String> warnings, List<String> problems, List<Risk> accepted) {
   public Findings(List<Risk> accepted) {

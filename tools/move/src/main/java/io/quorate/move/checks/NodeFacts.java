@@ -19,11 +19,12 @@ import java.util.stream.Stream;
 /// What a node of Quorate has said about itself.
 ///
 /// @param urls the URLs that it advertises, those with TLS first
-/// @param quota in bytes, for the group of the move
+/// @param quota the storage quota of the move's group, in bytes
 /// @param hasGateway whether it serves the API as JSON
 record NodeFacts(
     String name, List<Url> urls, TakeoversResponse report, long quota, boolean hasGateway) {
-  /// Asks all nodes. Those that do not answer are left out.
+  /// Asks all nodes of Quorate about themselves. Nodes that do not answer are left out of the
+  /// result.
   static List<NodeFacts> askAll(Target target, Findings findings) {
     var nodes = new ArrayList<NodeFacts>();
     var members =
@@ -82,12 +83,12 @@ record NodeFacts(
     return server.get("/v3/maintenance/status").status() != 404;
   }
 
-  /// The URL at which it has answered.
+  /// The URL at which the node has answered.
   Url url() {
     return urls.getFirst();
   }
 
-  /// Its `--take-over-client-urls`.
+  /// The URLs in the node's `--take-over-client-urls`.
   List<Url> takeovers() {
     return Url.parseAll(report.getUrlsList());
   }

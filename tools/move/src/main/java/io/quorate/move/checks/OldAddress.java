@@ -9,11 +9,11 @@ import io.quorate.move.ports.MoveException;
 import io.quorate.move.ports.Url;
 import org.jspecify.annotations.Nullable;
 
-/// A URL at which the clients of etcd call it.
+/// A URL at which clients call etcd before the cut-over.
 public final class OldAddress implements AutoCloseable {
-  /// Who answers there.
+  /// The kind of server that answers at an old address of etcd.
   public enum Holder {
-    /// Connections are refused.
+    /// No server listens at the address: connections are refused.
     NOBODY,
     /// A member of the etcd cluster that is being moved.
     ETCD,
@@ -85,7 +85,7 @@ public final class OldAddress implements AutoCloseable {
     return holder;
   }
 
-  /// Whether etcd can serve nothing here any more, as of the last [#probe].
+  /// Whether etcd can no longer serve anything at this address, as of the last [#probe].
   public boolean hasStopped() {
     if (stream != null && !stream.hasEnded()) {
       lastError = url() + ": etcd still has open connections";

@@ -31,7 +31,7 @@ public record Comparison(long revision, long keys, Optional<String> difference) 
   /// After a compaction, the remaining pages are compared at a later revision. The earlier pages
   /// are still equal then, because the group applies etcd's changes.
   ///
-  /// @param revisions gives a revision that the group has
+  /// @param revisions supplies the revision at which to compare, which the group must already have
   public static Comparison of(Etcd etcd, Target target, LongSupplier revisions, ProgressLog log) {
     var scan = new KeyScan(target::range, false);
     long revision = revisions.getAsLong();

@@ -9,13 +9,14 @@ import io.quorate.move.ports.Scratch;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Downloads snapshots of etcd. A member reads its whole database for each, and cannot reuse free
-/// pages meanwhile. So downloads take at most a tenth of the time, whatever makes them necessary.
+/// Downloads snapshots of etcd. A member reads its whole database for each snapshot, and cannot
+/// reuse free pages meanwhile. So downloads take at most a tenth of the time, whatever makes them
+/// necessary.
 final class Downloads {
   private static final int PAUSE_PER_DOWNLOAD = 9;
   private static final Duration MIN_PAUSE = Duration.ofSeconds(5);
 
-  /// How long a member may send nothing.
+  /// How long a member may send nothing during the download of a snapshot.
   private static final Duration PIECE_TIME = Duration.ofMinutes(1);
 
   private final Migration migration;

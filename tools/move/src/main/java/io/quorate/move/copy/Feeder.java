@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// Passes the changes, leases and compactions of etcd on to the group. Two processes may do that at
 /// the same time.
 public final class Feeder implements AutoCloseable {
-  /// How long one wait for changes lasts.
+  /// How long [#feedNext] waits for the next changes from etcd's watch.
   private static final Duration WAIT = Duration.ofMillis(200);
 
   private final Etcd etcd;
@@ -25,13 +25,15 @@ public final class Feeder implements AutoCloseable {
   private final Clock clock;
   private final Tail tail;
 
-  /// The revision that the group has to reach. The next field is the time since which the group has
-  /// waited for it without getting a change.
+  /// The revision that the group has to reach, and the time since which the group has waited for
+  /// that revision without getting a change.
   private long awaited;
 
   private long awaitedSince;
 
-  /// @param revision the changes after it are passed on
+  /// Starts to watch etcd.
+  ///
+  /// @param revision the revision after which changes are passed on to the group
   public Feeder(Migration migration, long revision) {
     this.etcd = migration.etcd();
     this.target = migration.target();
@@ -44,7 +46,7 @@ public final class Feeder implements AutoCloseable {
     return tail.newest();
   }
 
-  /// Passes on the next changes, if any come soon.
+  /// Passes etcd's next changes on to the group, if any arrive within a short wait.
   ///
   /// @throws MoveException if the watch has fallen silent, although etcd has further changes
   void feedNext() {
@@ -84,7 +86,7 @@ public final class Feeder implements AutoCloseable {
 
   /// Fails if etcd is behind the copy in the group.
   ///
-  /// @param revision a revision of etcd that was read after the state of the group
+  /// @param revision a revision of etcd that was read later than the state of the group
   void requireNotBehind(long revision) {
     long copied = target.state().position().revision();
     if (revision < copied) {
@@ -94,8 +96,8 @@ public final class Feeder implements AutoCloseable {
     }
   }
 
-  /// Passes on what the watch does not report: the leases and the compacted revision. This call is
-  /// also the heartbeat that `status` shows.
+  /// Passes on to the group what etcd's watch does not report: the leases and the compacted
+  /// revision. This call is also the move's heartbeat, which `quorate status` shows.
   void report() {
     var known = target.refresh();
     long revision = etcd.revision();

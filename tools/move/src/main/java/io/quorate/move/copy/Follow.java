@@ -29,8 +29,8 @@ public final class Follow {
   /// The pause between two checks of etcd's members and users.
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(10);
 
-  /// The pause between those checks if the users must be listed. It is longer, because listing them
-  /// adds entries to etcd's Raft log.
+  /// The pause between two checks of etcd's members and users if the users must be listed. It is
+  /// longer than usual, because listing them adds entries to etcd's Raft log.
   private static final Duration LISTING_INTERVAL = Duration.ofMinutes(1);
 
   /// The pause after a failure, and between two polls while a cut-over runs.
@@ -45,7 +45,7 @@ public final class Follow {
   private boolean hasCopiedUsers;
   private Duration lookInterval = LOOK_INTERVAL;
 
-  /// The result of [Etcd#interruptions] when the copy was last known to be equal.
+  /// The result of [Etcd#interruptions] when the copy was last known to be equal to etcd.
   private int verified = -1;
 
   public Follow(Migration migration) {
@@ -159,9 +159,10 @@ public final class Follow {
     }
   }
 
-  /// Compares both sides, unless etcd is known to have continued the history that the group has.
+  /// Compares the copy with etcd, unless etcd is known to have continued the same history that the
+  /// group has.
   ///
-  /// @return whether it has compared them
+  /// @return whether a comparison was made
   private boolean verify(Feeder feeder) {
     int interruptions = etcd.interruptions();
     if (interruptions == verified) {
@@ -230,8 +231,8 @@ public final class Follow {
     }
   }
 
-  /// Updates the URLs of etcd's members, and the copy of its users. The group stores the URLs,
-  /// because later commands use them by default.
+  /// Updates the stored URLs of etcd's members, and the copy of etcd's users. The group stores the
+  /// URLs, because later commands use them by default.
   private void followMembersAndUsers() {
     etcd.findMembers();
     var was = target.state().source();

@@ -36,7 +36,8 @@ final class KeyScan {
     return request.getKey();
   }
 
-  /// The lowest key after a page, or the end of all keys.
+  /// Returns the exclusive end of a page's key range: the lowest key after the page, or the end of
+  /// all keys if it is the last page.
   static ByteString endOf(RangeResponse page) {
     return page.getMore()
         ? page.getKvsList().getLast().getKey().concat(Etcd.FIRST_KEY)

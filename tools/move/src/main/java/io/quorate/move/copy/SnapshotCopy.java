@@ -24,8 +24,8 @@ import java.util.zip.CRC32C;
 /// So three cases are handled in the same way: the first copy, a copy that was killed, and a group
 /// that lacks changes which etcd has already compacted.
 ///
-/// It relies on etcd having continued the history that the group has, so [Follow] compares both
-/// sides afterwards.
+/// This class relies on etcd having continued the same history that the group has, so [Follow]
+/// compares both sides afterwards.
 ///
 /// The snapshot has no trace of a key that was deleted before etcd's last compaction. So each key
 /// of the group whose version the snapshot lacks is deleted first. These deletes get a revision
@@ -33,12 +33,12 @@ import java.util.zip.CRC32C;
 final class SnapshotCopy {
   private record Done(Bytes key, boolean isDelete) {}
 
-  /// Each part costs a round of consensus, so larger parts make the copy faster. This size fits
-  /// into a request with the default `--max-request-bytes`.
+  /// The size of a large part of the copy. Each part costs a round of consensus, so larger parts
+  /// make the copy faster. This size fits into a request with the default `--max-request-bytes`.
   private static final int LARGE_PART_BYTES = 1 << 20;
 
-  /// A large part is sent only if the previous part took less than this time, because it would time
-  /// out on a slow link.
+  /// A large part of the copy is sent only if the previous part took less than this time, because a
+  /// large part would time out on a slow link.
   private static final Duration QUICK_PART = Duration.ofMillis(500);
 
   private final Target target;
@@ -48,15 +48,18 @@ final class SnapshotCopy {
   private final Position start;
   private final long sourceRevision;
 
-  /// The first revision of which the group lacks changes.
+  /// The first revision for which the group does not have all changes.
   private final long gap;
 
-  /// The changes that the group has in that revision, if the snapshot is compacted up to it.
+  /// The changes that the group already has in the revision [#gap]. They are tracked only if the
+  /// snapshot is compacted up to that revision.
   private final Set<Done> doneInGap = new LinkedHashSet<>();
 
   private int nextSub;
   private boolean refusesLargeParts;
 
+  /// Prepares to bring the group to the state of a snapshot.
+  ///
   /// @param sourceRevision a revision that etcd had shortly before the snapshot
   SnapshotCopy(Migration migration, Scratch.Snapshot snapshot, long sourceRevision) {
     this.target = migration.target();
@@ -69,7 +72,9 @@ final class SnapshotCopy {
     this.cutter = new History.Cutter(start, this::send);
   }
 
-  /// @return what the snapshot contains
+  /// Copies the snapshot into the group.
+  ///
+  /// @return the snapshot's revisions, users and roles
   Scratch.Snapshot.Content run() {
     // An empty group has no keys to delete.
     boolean isOvertaken = !start.equals(Position.START) && deleteSuperseded();
@@ -108,6 +113,8 @@ final class SnapshotCopy {
     cutter.setMaxBytes(staysSmall ? PartWriter.Size.DEFAULT.bytes() : LARGE_PART_BYTES);
   }
 
+  /// Deletes the keys of the group whose versions the snapshot lacks.
+  ///
   /// @return false if etcd has compacted no change that the group lacks, so that there is nothing
   ///   to delete
   private boolean deleteSuperseded() {

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// Watches all keys of etcd in the background, and spools the changes to disk. So a compaction of
 /// etcd during a long copy or comparison cannot discard changes that the group still needs.
 final class Tail implements AutoCloseable {
-  /// The pause after a watch has ended, because the next one may end at once too.
+  /// The pause before a watch that has ended is opened again. It is needed because the next watch
+  /// may end at once too.
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /// Small items of the spool are joined up to this size.
@@ -41,7 +42,9 @@ final class Tail implements AutoCloseable {
   private final Scratch.Spool spool;
   private final ArrayDeque<History> ready = new ArrayDeque<>();
 
-  /// @param revision the changes after it are spooled
+  /// Starts to watch etcd in the background.
+  ///
+  /// @param revision the revision after which changes are spooled
   Tail(Migration migration, long revision) {
     this.watcher = new Watcher(migration.etcd(), migration.clock(), revision);
     this.spool = migration.scratch().newSpool(watcher);
@@ -52,7 +55,7 @@ final class Tail implements AutoCloseable {
     return watcher.newest;
   }
 
-  /// Takes the next changes; null if none come within the time.
+  /// Takes the next changes from the spool, or returns null if none arrive within the time.
   ///
   /// @throws MoveException if the watch has failed for good
   @Nullable History next(Duration time) {
@@ -93,7 +96,7 @@ final class Tail implements AutoCloseable {
     watcher.endWatch();
   }
 
-  /// The part that runs in the background.
+  /// The producer of the spool. It runs in the background, and reads etcd's watch.
   private static final class Watcher implements Scratch.Producer {
     private final Etcd etcd;
     private final Clock clock;
@@ -104,13 +107,15 @@ final class Tail implements AutoCloseable {
     /// The position of the last event of the present watch.
     private Position last = Position.START;
 
-    /// Whether a response was too large. Only then does a watch ask for fragments, because etcd
-    /// needs quadratic time to split a response: minutes for 100,000 deletes.
+    /// Whether a watch response was too large. Only then does a watch ask for fragments, because
+    /// etcd needs quadratic time to split a response: minutes for 100,000 deletes.
     private boolean needsFragments;
 
     private volatile long newest;
 
-    /// @param revision the newest one when the watch began
+    /// An open watch at one member of etcd.
+    ///
+    /// @param revision etcd's newest revision when the watch began
     private record Watch(
         MemberClient member, Link.Responses<WatchResponse> responses, long revision) {}
 

@@ -47,7 +47,8 @@ public final class CutOver implements AutoCloseable {
   /// The pause between two probes of etcd's addresses. It is short, because writes wait meanwhile.
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
 
-  /// How long a member may need to apply the pause, and a node to bind an old address.
+  /// How long a member of etcd may take to apply the pause, and how long a node may take to bind an
+  /// old address of etcd.
   private static final Duration LAG = Duration.ofSeconds(3);
 
   private final Migration migration;
@@ -71,8 +72,8 @@ public final class CutOver implements AutoCloseable {
   }
 
   /// Lets etcd accept writes again. The group returns to the phase `FOLLOWING` first, so that no
-  /// command can open the group afterwards. The pauses are listed even before that, so that the
-  /// pause of a later attempt is not lifted.
+  /// command can open the group afterwards. The pauses to lift are listed even before that change
+  /// of phase, so that the pause of a later attempt is not lifted.
   public static void undo(Etcd etcd, Target target) {
     boolean mustFence = target.state().phase() != Phase.COPYING;
     List<Pause> pauses;
@@ -88,7 +89,8 @@ public final class CutOver implements AutoCloseable {
     pauses.forEach(Pause::end);
   }
 
-  /// The dry run, and the first step of a cut-over.
+  /// Runs the checks before a cut-over. This is both the dry run and the first step of a real
+  /// cut-over.
   public Findings check() {
     feeder = new Feeder(migration, target.revision());
     try {
@@ -100,10 +102,10 @@ public final class CutOver implements AutoCloseable {
     }
   }
 
-  /// Takes the move to the phase `OPEN`.
+  /// Runs the cut-over until the move is in the phase `OPEN`.
   ///
   /// @param stopTimeout how long a member may still answer after the stop command
-  /// @return the time for which writes have waited; empty if another process has begun the pause
+  /// @return how long writes had to wait; empty if another process began the pause
   public Optional<Duration> run(StopCommand stop, Duration stopTimeout) {
     boolean isResumed = target.state().phase() == Phase.STOPPING;
     var guard = isResumed ? resume() : begin();
@@ -150,9 +152,11 @@ public final class CutOver implements AutoCloseable {
     return pause(requireNonNull(feeder));
   }
 
-  /// Takes the move from `FOLLOWING` to `STOPPING`.
+  /// Pauses etcd's writes and copies the remaining changes, which takes the move from the phase
+  /// `FOLLOWING` to `STOPPING`.
   private PauseGuard pause(Feeder feeding) {
-    // A warm-up: the same calls follow during the pause, and are then quicker.
+    // These calls are a warm-up. The same calls follow during the pause, and are then quicker,
+    // which keeps the pause short.
     var _ = etcd.members().atOne(member -> EtcdLeases.read(etcd, member, new TreeMap<>()));
     var _ = feeding.catchUp();
     target.change(Phase.PAUSED, target.state().source().withAddresses(roster.encode()));
@@ -175,8 +179,8 @@ public final class CutOver implements AutoCloseable {
       giveUp(pause);
       throw e;
     }
-    // If this call fails, the change of phase may still have taken effect. So etcd stays paused in
-    // that case.
+    // If the change of phase fails here, it may still have taken effect. So the pause of etcd is
+    // not lifted in that case.
     target.change(Phase.STOPPING);
     return guard;
   }
@@ -281,8 +285,8 @@ public final class CutOver implements AutoCloseable {
     }
   }
 
-  /// Fails the cut-over after a breach of the pause. The group returns to the phase `FOLLOWING`,
-  /// because a repeated command could not learn of the breach from a stopped etcd.
+  /// Fails the cut-over because etcd has changed during the pause. The group returns to the phase
+  /// `FOLLOWING`, because a repeated command could not learn of that change from a stopped etcd.
   private void abandon(String breach) {
     try {
       target.change(Phase.FOLLOWING);

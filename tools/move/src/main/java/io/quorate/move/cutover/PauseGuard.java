@@ -35,9 +35,12 @@ final class PauseGuard {
   /// How far the member at each address had applied the Raft log when it was last inspected.
   private final Map<Url, Long> inspected = new LinkedHashMap<>();
 
-  /// Whether the hash of the users comes from their list. See [EtcdUsers].
+  /// Whether the hash of etcd's users comes from listing them, instead of from etcd's metric. See
+  /// [EtcdUsers].
   private boolean listsUsers;
 
+  /// Creates the guard for one pause of etcd.
+  ///
   /// @param leases the ids of the leases that the group has
   PauseGuard(Migration migration, EtcdInventory roster, Feeder feeder, Set<Long> leases) {
     this.etcd = migration.etcd();
@@ -47,8 +50,8 @@ final class PauseGuard {
     this.leases = leases;
   }
 
-  /// Looks for a breach at a member that knows all committed changes. Fails if there is no such
-  /// member.
+  /// Looks for a breach of the pause at a member that knows all committed changes. Fails if there
+  /// is no such member.
   Optional<String> checkWithQuorum() {
     if (target.getsUsers()) {
       var users = EtcdUsers.read(etcd, copiedUsers());
@@ -61,9 +64,9 @@ final class PauseGuard {
         member -> checkStatus(member.status()).or(() -> checkLeasesAndMembers(member)));
   }
 
-  /// Probes each address, and looks for a breach at the members that still answer. A member shows
-  /// its own state even without a quorum. Each member must already have applied the pause, or it
-  /// would seem to have left it.
+  /// Probes each address of etcd, and looks for a breach of the pause at the members that still
+  /// answer. A member shows its own state even without a quorum. Each member must already have
+  /// applied the pause, or it would seem to have left the pause.
   Optional<String> checkEachMember() {
     for (var watched : roster.watched()) {
       var address = watched.address();
@@ -95,8 +98,9 @@ final class PauseGuard {
         : Optional.empty();
   }
 
-  /// Looks for the changes that create no revision: those of leases, members and users. A learner
-  /// answers none of these calls, but it acknowledges no change either.
+  /// Looks at one member for the changes that create no revision: those of leases, members and
+  /// users. A learner is skipped: it answers none of the needed calls, but it acknowledges no
+  /// change either.
   private Optional<String> inspect(OldAddress address) {
     var status = address.status();
     if (status.getIsLearner()
@@ -109,7 +113,8 @@ final class PauseGuard {
       inspected.put(address.url(), status.getRaftAppliedIndex());
       return breach;
     } catch (MoveException e) {
-      return Optional.empty(); // The member is being stopped. If not, the next round asks again.
+      // The member is probably being stopped. If not, the next probe asks again.
+      return Optional.empty();
     }
   }
 

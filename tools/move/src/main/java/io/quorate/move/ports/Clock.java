@@ -3,9 +3,9 @@ package io.quorate.move.ports;
 import java.time.Duration;
 import java.time.Instant;
 
-/// Time and randomness.
+/// Port to time and randomness.
 public interface Clock {
-  /// A monotonic time.
+  /// Reads a monotonic clock, in nanoseconds.
   long nanos();
 
   Instant now();
@@ -15,6 +15,8 @@ public interface Clock {
   /// An unpredictable number.
   long random();
 
+  /// Whether the given time has passed since `start`.
+  ///
   /// @param start an earlier result of [#nanos]
   default boolean hasPassed(Duration time, long start) {
     return nanos() - start >= time.toNanos();

@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 public interface Link extends AutoCloseable {
   /// The responses of a streaming call.
   interface Responses<A> extends AutoCloseable {
-    /// Returns null if no response comes within the time, or if the server has sent all.
+    /// Returns the next response, or null if none arrives within the time, or if the server has
+    /// sent all responses.
     @Nullable A next(Duration time);
 
-    /// Whether the call has ended, also with a failure, and all responses were taken.
+    /// Whether the call has ended, with or without a failure, and all its responses have been
+    /// taken.
     boolean hasEnded();
 
     @Override
@@ -30,7 +32,9 @@ public interface Link extends AutoCloseable {
       Map<String, String> headers,
       Duration timeout);
 
-  /// @param request null for a stream that only stays open
+  /// Begins a streaming call.
+  ///
+  /// @param request the request to send, or null for a stream that only stays open
   <Q, A> Responses<A> open(
       MethodDescriptor<Q, A> method, @Nullable Q request, Map<String, String> headers);
 

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A step of a move has failed. The message is for the operator.
+/// Thrown if a step of a move has failed. The message is meant for the operator.
 public final class MoveException extends RuntimeException {
   /// What can be done about a failure.
   public enum Kind {
     /// The options of the command are wrong.
     USAGE,
-    /// A person must act.
+    /// The failure does not go away by itself: a person must act.
     FINAL,
     /// The step may succeed later, or at another member.
     TRANSIENT
@@ -24,11 +24,11 @@ public final class MoveException extends RuntimeException {
   /// What a failure shows about the server that was called.
   public enum Sign {
     NONE,
-    /// No process listens at its address.
+    /// No process listens at the server's address.
     REFUSED,
-    /// It runs, and has sent a known error.
+    /// The server is running, and has sent a known error.
     ANSWER,
-    /// It has named its error, which only Quorate does.
+    /// The server has sent the name of its error, which only Quorate does.
     QUORATE
   }
 
@@ -51,7 +51,9 @@ public final class MoveException extends RuntimeException {
     this(message, Kind.FINAL, Sign.NONE, null);
   }
 
-  /// @param failure null if the cause is no known failure of a server
+  /// Creates the exception for a failed step of a move.
+  ///
+  /// @param failure the server's error, or null if the cause is not a known failure of a server
   public MoveException(String message, Kind kind, Sign sign, @Nullable Failure failure) {
     super(message);
     this.kind = kind;
@@ -75,8 +77,9 @@ public final class MoveException extends RuntimeException {
     return new MoveException(url + ": " + text, Kind.TRANSIENT, Sign.REFUSED, null);
   }
 
-  /// Judges a failed call by its text, because the versions of etcd differ in their codes. An
-  /// unknown error is transient, so that it cannot end a command that should run for weeks.
+  /// Creates the exception for a failed call. It classifies the error by its text, because the
+  /// versions of etcd differ in their status codes. An unknown error counts as transient, so that
+  /// it cannot end a command that should run for weeks.
   ///
   /// @param name the name that Quorate gives an error
   public static MoveException ofCall(
@@ -126,8 +129,8 @@ public final class MoveException extends RuntimeException {
     return sign == Sign.ANSWER || sign == Sign.QUORATE;
   }
 
-  /// Advice for the operator on which system serves and what to do. It is present if the phase of
-  /// the move does not tell that.
+  /// Advice for the operator on which system serves and what to do. The advice is present only if
+  /// the phase of the move does not make that clear.
   public Optional<String> advice() {
     return Optional.ofNullable(advice);
   }
@@ -137,7 +140,8 @@ public final class MoveException extends RuntimeException {
     return this;
   }
 
-  /// The same failure, whose message begins with the side that has caused it.
+  /// Returns the same failure, with the name of the side that caused it at the start of its
+  /// message.
   public MoveException at(String side) {
     return getMessage().startsWith("http")
         ? new MoveException(side + " at " + getMessage(), kind, sign, failure)

@@ -2,7 +2,7 @@ package io.quorate.move.ports;
 
 /// Reaches the servers of one side, with the TLS settings for that side.
 public interface Network {
-  /// The link connects at its first call, and again after a failure.
+  /// Creates a link to a server. The link connects at its first call, and again after a failure.
   ///
   /// @param certifiedHost the host that the server's certificate must name
   /// @param withCertificate whether the link shows the client certificate, if there is one

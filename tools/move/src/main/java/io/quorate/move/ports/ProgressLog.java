@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Tells the operator what happens.
+/// The log that tells the operator what a move is doing.
 public final class ProgressLog {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
@@ -15,6 +15,8 @@ public final class ProgressLog {
   private long shown;
   private String last = "";
 
+  /// Creates a log that passes its output to `lines`.
+  ///
   /// @param display turns a key or a name into text that is safe for a terminal
   public ProgressLog(Clock clock, Consumer<String> lines, Function<ByteString, String> display) {
     this.clock = clock;
@@ -23,7 +25,7 @@ public final class ProgressLog {
     this.shown = clock.nanos();
   }
 
-  /// Leaves out a repetition of the last line.
+  /// Prints a line, unless it is the same as the previous line.
   public void say(String line) {
     if (!line.equals(last)) {
       lines.accept(line);
@@ -32,7 +34,7 @@ public final class ProgressLog {
     shown = clock.nanos();
   }
 
-  /// Prints nothing for quick work.
+  /// Reports how far a long task has come. Tasks that finish quickly print nothing.
   public void progress(String work, long done, long total) {
     if (clock.hasPassed(INTERVAL, shown)) {
       say("%s: %s %%".formatted(work, Math.min(100, 100 * done / Math.max(1, total))));

@@ -15,10 +15,11 @@ public interface Scratch {
   interface Spool extends AutoCloseable {
     /// Takes the oldest item; null if none comes within the time.
     ///
-    /// @throws MoveException in place of waiting, if the producer has thrown it
+    /// @throws MoveException instead of waiting for an item, if the producer has thrown that
+    ///   exception
     @Nullable Bytes poll(Duration time);
 
-    /// Returns when the producer has stopped.
+    /// Stops the producer, and waits until it has stopped.
     @Override
     void close();
   }
@@ -33,7 +34,7 @@ public interface Scratch {
     /// Fails unless the snapshot is complete and has the right checksum.
     void verify();
 
-    /// Passes on all changes, in the order of their revisions.
+    /// Passes all changes in the snapshot to a consumer, in the order of their revisions.
     ///
     /// @param work names this pass in the progress log
     Content read(String work, Consumer<KeyChange> changes);
@@ -42,7 +43,8 @@ public interface Scratch {
     void close();
   }
 
-  /// Adds the items that come within a short time. It is called again and again.
+  /// The source of a spool's items. It is called repeatedly, and each call adds the items that
+  /// arrive within a short time.
   interface Producer {
     void produce(Consumer<Bytes> spool);
   }

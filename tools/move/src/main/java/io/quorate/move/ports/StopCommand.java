@@ -7,7 +7,8 @@ import java.util.OptionalInt;
 public interface StopCommand {
   /// A run of the command.
   interface Run {
-    /// Returns the exit code; empty if the command still runs after the time.
+    /// Waits for the stop command to end, and returns its exit code, or nothing if it is still
+    /// running after the given time.
     OptionalInt await(Duration time);
   }
 

@@ -7,14 +7,15 @@ import java.util.regex.Pattern;
 
 /// An HTTP URL of a server.
 ///
-/// @param host an IPv6 address has brackets
+/// @param host the host name or IP address; an IPv6 address is in brackets
 /// @param path empty, or a slash and the name of a group
 public record Url(boolean isTls, String host, int port, String path) {
   private static final int MAX_PORT = 65_535;
   private static final Pattern FORM =
       Pattern.compile("(https?)://([\\w.-]+|\\[[^]\\s]+]):([0-9]{1,5})(?:/|(/\\S+))?");
 
-  /// Returns nothing for other text, such as the URL of a Unix socket.
+  /// Parses an HTTP or HTTPS URL with a port. Returns nothing for any other text, such as the URL
+  /// of a Unix socket.
   public static Optional<Url> parse(String text) {
     var parts = FORM.matcher(text);
     if (!parts.matches() || Integer.parseInt(parts.group(3)) > MAX_PORT) {
@@ -28,7 +29,7 @@ public record Url(boolean isTls, String host, int port, String path) {
             Objects.requireNonNullElse(parts.group(4), "")));
   }
 
-  /// Leaves out the texts that [#parse] does not accept.
+  /// Parses a list of URLs, and leaves out the texts that [#parse] does not accept.
   public static List<Url> parseAll(List<String> texts) {
     return texts.stream().flatMap(text -> parse(text).stream()).toList();
   }

@@ -31,7 +31,8 @@ public class ReportJob {
     this.quorate = quorate;
   }
 
-  /// Each instance calls this at the same time. The lock lets one of them in.
+  /// Writes the next report. All instances call this method at the same time, and ShedLock's lock
+  /// lets only one of them run it.
   @Scheduled(cron = "*/2 * * * * *")
   @SchedulerLock(name = "report", lockAtLeastFor = "1s")
   public void report() throws InterruptedException {

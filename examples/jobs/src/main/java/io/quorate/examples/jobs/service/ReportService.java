@@ -5,7 +5,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
-/// The service. The starter provides its client and ShedLock's `LockProvider`.
+/// The Spring Boot application that writes the reports. Quorate's starter provides its client and
+/// ShedLock's `LockProvider`.
 @SpringBootApplication
 @EnableScheduling
 @EnableSchedulerLock(defaultLockAtMostFor = "8s")
