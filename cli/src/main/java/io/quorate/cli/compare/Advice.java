@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
-/// Recommends protocols by purpose, and names the purposes for which the figures of the run show no
-/// difference.
+/// Recommends protocols for each purpose, and names the purposes for which the measured figures
+/// show no difference between the protocols.
 public final class Advice {
   /// A recommendation.
   ///
@@ -24,7 +24,8 @@ public final class Advice {
     this.figures = figures;
   }
 
-  /// Recommendations that distinguish protocols come first.
+  /// Returns the recommendations that follow from the figures. Those that distinguish between
+  /// protocols come first.
   public static List<Sentence> of(Figures figures) {
     var advice = new Advice(figures);
     advice.partitions();
@@ -45,9 +46,10 @@ public final class Advice {
     return List.copyOf(ordered);
   }
 
-  // Measures
+  // The methods below derive advice from the measured quantities.
 
-  /// Combines the cluster sizes with the same result in one sentence.
+  /// Adds the advice for one measure. Cluster sizes with the same best protocols share one
+  /// sentence.
   private void measure(Measure measure) {
     var alike = new LinkedHashMap<List<String>, List<Metric>>();
     for (var metric : figures.of(measure)) {
@@ -87,7 +89,7 @@ public final class Advice {
     return ResultFormatter.list(protocols).replace(" and ", " or ");
   }
 
-  /// Why no protocol is ahead.
+  /// Explains why no protocol is ahead of the others in a metric.
   private static String whyNone(Metric metric) {
     if (!allPairs(metric, Samples::isEnoughBeside)) {
       return "too few samples";
@@ -102,7 +104,7 @@ public final class Advice {
     return all.stream().allMatch(one -> all.stream().allMatch(other -> are.test(one, other)));
   }
 
-  // Partitions
+  // The methods below derive advice from the simulated network partitions.
 
   private void partitions() {
     var sizes = figures.partitions().stream().map(PartitionFigure::nodes).distinct().toList();

@@ -8,9 +8,9 @@ import java.util.function.ToDoubleFunction;
 /// A configuration of a group, with its simulated times in milliseconds.
 ///
 /// @param voters the region of each voter; the first one leads
-/// @param delayMillis of local reads, or 0
+/// @param delayMillis the delay of local reads, or 0
 /// @param processEnds the time without writes after the leader's process ends
-/// @param hostIsCutOff the same after its host is cut off
+/// @param hostIsCutOff the time without writes after the leader's host is cut off
 public record Choice(
     String protocol,
     List<String> voters,
@@ -20,10 +20,10 @@ public record Choice(
     Samples processEnds,
     Samples hostIsCutOff) {
 
-  /// The times of the calls from a region.
+  /// The latencies of reads and writes for the clients in one region.
   ///
-  /// @param via the region of the voter that they call
-  /// @param share of all calls
+  /// @param via the region of the voter that these clients call
+  /// @param share this region's share of all calls
   public record Times(String region, String via, double share, double read, double write) {
     double call(Demand demand) {
       return demand.writes() * write + (1 - demand.writes()) * read;
@@ -46,7 +46,7 @@ public record Choice(
     return voters.stream().distinct().sorted().toList();
   }
 
-  /// Such as `2 in eu and 1 in us`.
+  /// Describes how many voters each region has, such as `2 in eu and 1 in us`.
   String places() {
     return ResultFormatter.list(
         zones().stream().map(zone -> Collections.frequency(voters, zone) + " in " + zone).toList());
@@ -66,7 +66,7 @@ public record Choice(
         .formatted(protocol, voters.size(), places(), voters.getFirst(), option());
   }
 
-  /// The commands that create such a group.
+  /// Returns the `quorate` commands that create a group with this configuration.
   public List<String> commands() {
     var create =
         "quorate group create app --protocol %s --replicas %s --zones %s --leader-zone %s"

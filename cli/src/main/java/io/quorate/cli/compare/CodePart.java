@@ -31,8 +31,8 @@ public final class CodePart {
     }
   }
 
-  /// Counts the kinds of messages or records in a type. A record counts as one kind. A wrapper of a
-  /// sealed type counts as many kinds as that type has.
+  /// Counts the kinds of messages or records in a type. A Java record counts as one kind. A wrapper
+  /// of a sealed type counts as many kinds as that type has.
   private static long kinds(Class<?> type) {
     if (type.isSealed()) {
       return Stream.of(type.getPermittedSubclasses()).mapToLong(CodePart::kinds).sum();
@@ -69,7 +69,7 @@ public final class CodePart {
     return new Metric(measure, 0, of);
   }
 
-  /// Counts all classes in the package of a class.
+  /// Collects the compiled classes in the package of `member`, and adds up their sizes.
   private static Counted count(Class<?> member) throws IOException {
     var folder = member.getPackageName().replace('.', '/');
     var source = sourceOf(member);

@@ -43,8 +43,8 @@ public final class CompareCommand extends BaseCommand {
   private static final List<Integer> QUICK_NODES = List.of(3, 5);
   private static final int WIDTH = 100;
 
-  /// After this time, a quick run starts only the simulations that a recommendation needs. So it
-  /// takes about a minute on a busy machine, too.
+  /// The time after which a quick run starts only the simulations that a recommendation needs. This
+  /// keeps a quick run at about a minute, even on a busy machine.
   private static final Duration QUICK_LIMIT = Duration.ofSeconds(45);
 
   @Option(
@@ -123,7 +123,7 @@ public final class CompareCommand extends BaseCommand {
     return 0;
   }
 
-  // Options
+  // The methods below check and interpret the options.
 
   private void check() {
     if (simulatedOnly && realOnly) {
@@ -161,12 +161,13 @@ public final class CompareCommand extends BaseCommand {
     return spec.commandLine().getParseResult().hasMatchedOption(option);
   }
 
-  /// Checks the output file first, so that minutes of work are not lost.
+  /// Checks that an output file can be written. This runs before the measurements, so that minutes
+  /// of work are not lost.
   private static void requireWritable(String option, Path file) {
     boolean existed = Files.exists(file);
     try (var _ =
         Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      // The file is writable.
+      // Opening the file has shown that it is writable.
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "%s %s cannot be written: %s".formatted(option, file, FileErrors.reason(file, e)), e);
@@ -175,7 +176,7 @@ public final class CompareCommand extends BaseCommand {
       try {
         Files.deleteIfExists(file);
       } catch (IOException e) {
-        // The empty file stays, and is overwritten at the end.
+        // If the deletion fails, the empty file stays, and is overwritten at the end of the run.
       }
     }
   }
@@ -188,12 +189,13 @@ public final class CompareCommand extends BaseCommand {
     return seeds > 0 ? seeds : quick ? QUICK_SEEDS : DEFAULT_SEEDS;
   }
 
-  // Measuring
+  // The methods below run the measurements.
 
   private Figures measure() throws IOException, InterruptedException {
     long start = System.nanoTime();
     var metrics = new ArrayList<Metric>();
-    // The real part is first, because only the simulated one can adapt to the time that is left.
+    // The real processes are measured first, because only the simulations can adapt to the time
+    // that is left.
     var effort = quick ? RealPart.Workload.QUICK : RealPart.Workload.USUAL;
     if (!simulatedOnly) {
       var real = new RealPart(LocalCluster.ofThisBuild(), dataDir, effort, progress());
@@ -257,9 +259,10 @@ public final class CompareCommand extends BaseCommand {
             real);
   }
 
-  // Output
+  // The methods below print the progress and the results.
 
-  /// On a terminal, updates one line. Otherwise prints a line for each step.
+  /// Returns the receiver that prints the progress. On a terminal it updates one line, and
+  /// otherwise it prints a line for each step.
   private Progress progress() {
     var err = spec.commandLine().getErr();
     boolean isInteractive = Terminal.isInteractive();

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 /// The user's regions, and the calls that come from them.
 ///
-/// @param names of the regions
+/// @param names the names of the regions
 /// @param clients the share of the calls that come from each region; their sum is 1
 /// @param writes the share of the calls that are writes; the others are linearizable reads
 public record Demand(

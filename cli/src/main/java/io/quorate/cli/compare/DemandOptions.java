@@ -53,7 +53,7 @@ final class DemandOptions {
           "The group's rate of writes, 1 to 1000. Frequent writes make reads wait (default: 1).")
   @Nullable Integer writesPerSecond;
 
-  /// Null if the user has given no regions.
+  /// Returns the [Demand] that the options describe, or null if the user has given no regions.
   @Nullable Demand parse() {
     if (roundTrips == null) {
       require(
@@ -78,6 +78,8 @@ final class DemandOptions {
     return new Demand(names, regions, shares(names), percent / 100, rate).sorted();
   }
 
+  /// Parses round-trip times of the form `A:B=MS`.
+  ///
   /// @param names receives the names of the regions
   private static Regions named(List<String> pairs, List<String> names) {
     var byPair = new HashMap<Set<String>, Long>();

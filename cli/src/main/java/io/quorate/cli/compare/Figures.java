@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// All results of one run of `compare`.
 ///
-/// @param protocols in display order
+/// @param protocols the names of the protocols, in display order
 /// @param recommendation null if the user has given no regions
 public record Figures(
     Setting setting,
@@ -17,7 +17,8 @@ public record Figures(
   ///
   /// @param command the command line that repeats the run
   /// @param nodes sizes of the simulated clusters
-  /// @param rounds of the real part, or 0 if it was skipped
+  /// @param rounds how often each protocol was measured with real processes, or 0 if that part was
+  ///   skipped
   /// @param machine a description with cores, Java version and file system
   public record Setting(
       String command, List<Integer> nodes, long seeds, long seed, int rounds, String machine) {}

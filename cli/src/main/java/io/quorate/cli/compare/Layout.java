@@ -10,14 +10,15 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The places of a group's voters.
+/// An assignment of a group's voters to regions.
 ///
 /// @param voters the region of each voter; the first one leads
 record Layout(Demand demand, List<Integer> voters) {
   private static final double MILLISECOND = 1e6;
 
-  /// The layout with the fastest calls by their round trips, among those that survive the loss of
-  /// the most regions. A voter near the leader breaks a tie, because it shortens a fail-over.
+  /// Returns the layout whose calls are fastest, as estimated from the round-trip times, among the
+  /// layouts that survive the loss of the most regions. A voter near the leader breaks a tie,
+  /// because it shortens a fail-over.
   static Layout best(Demand demand, int size, ReadOption reads) {
     int regions = demand.names().size();
     return spreads(List.of(), size, regions, Math.ceilDiv(size, Math.min(regions, 3)))
@@ -72,10 +73,11 @@ record Layout(Demand demand, List<Integer> voters) {
     return Choice.mean(times, each -> each.call(demand));
   }
 
-  /// The times of each region, whose clients call the nearest voter.
+  /// Returns the latencies of reads and writes for each region, assuming that its clients call the
+  /// nearest voter.
   ///
-  /// @param get the time at a voter in nanoseconds
-  /// @param put the same
+  /// @param get the latency of a get at a voter, in nanoseconds
+  /// @param put the latency of a put at a voter, in nanoseconds
   List<Choice.Times> times(IntToDoubleFunction get, IntToDoubleFunction put) {
     var times = new ArrayList<Choice.Times>();
     for (int region = 0; region < demand.names().size(); region++) {

@@ -15,14 +15,17 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/// Lets the JVM compile [RealLoad]. Otherwise the first protocol would seem slower than the others.
-/// The server runs in this process and stores nothing, because a cluster takes seconds to start.
+/// Warms up the JIT compiler for [RealLoad], because otherwise the protocol that is measured first
+/// would seem slower than the others. The load goes to a stub server in this process that stores
+/// nothing, because a cluster takes seconds to start.
 final class LoadWarmUp extends KVGrpc.KVImplBase {
   private static final InetAddress HOST = InetAddress.getLoopbackAddress();
   private static final ResponseHeader HEADER = ResponseHeader.newBuilder().setRevision(1).build();
 
   private LoadWarmUp() {}
 
+  /// Runs puts and then gets against the stub server.
+  ///
   /// @param each the duration of the puts, and the duration of the gets
   static void run(int clients, Duration each) throws IOException, InterruptedException {
     var server =

@@ -2,7 +2,7 @@ package io.quorate.cli.compare;
 
 /// A quantity measured for each protocol, with its title, unit and purpose.
 public enum Measure {
-  // In the simulator, without any fault.
+  // These quantities are measured in the simulator, without any fault.
   DELAYS_AT_LEADER(
       Part.WRITES,
       "time of a write at the leader",
@@ -81,7 +81,7 @@ public enum Measure {
       "one-way delays",
       Better.LESS,
       "Nodes far apart, reads that may be old"),
-  // In the simulator, after the loss of the leader.
+  // These quantities are measured in the simulator, after the loss of the leader.
   TAKEOVER_PROCESS(
       Part.TAKEOVER,
       "time without writes when the leader's process ends",
@@ -112,7 +112,8 @@ public enum Measure {
       "one-way delays",
       Better.LESS,
       "Nodes far apart, leaders that change often"),
-  // In the simulator, with the round trips of the command line.
+  // These quantities are measured in the simulator, with the round-trip times from the command
+  // line.
   REGION_TAKEOVER_PROCESS(
       Part.REGIONS,
       "time without writes when the leader's process ends",
@@ -125,7 +126,7 @@ public enum Measure {
       "ms",
       Better.LESS,
       "Hosts and links that fail silently, in your regions"),
-  // On a real cluster.
+  // These quantities are measured on a real cluster.
   PUTS_ALONE(
       Part.REAL, "puts/s, one client", "puts/s", Better.MORE, "One client that waits for each put"),
   PUT_P50_ALONE(Part.REAL, "put p50, one client", "ms", Better.LESS, "Low latency of single puts"),
@@ -152,7 +153,7 @@ public enum Measure {
       "ms",
       Better.LESS,
       "Leaders that are killed, on this machine"),
-  // Complexity of the code.
+  // These quantities describe the complexity of each protocol's code.
   MESSAGE_KINDS(Part.CODE, "kinds of messages", "kinds", Better.LESS, "Few message types to learn"),
   PROMISES(
       Part.CODE,
@@ -204,7 +205,7 @@ public enum Measure {
       this.explanation = explanation;
     }
 
-    /// How the figures are measured.
+    /// Returns the text that explains how the figures of this part are measured.
     public String explanation() {
       return explanation;
     }
@@ -252,7 +253,8 @@ public enum Measure {
     return title;
   }
 
-  /// Appends the unit, as in `time of a write (ms)`, unless the title contains it.
+  /// Returns the title with the unit appended, as in `time of a write (ms)`, unless the title
+  /// already contains the unit.
   public String titleWithUnit() {
     return title.contains(unit) ? title : "%s (%s)".formatted(title, unit);
   }

@@ -16,7 +16,8 @@ public record Metric(Measure measure, int nodes, SequencedMap<String, Samples> o
     return first(ranking());
   }
 
-  /// The worst protocols, by the same rule.
+  /// Returns the worst protocols: the one with the worst median, and transitively all that do not
+  /// differ clearly from it.
   public List<String> worst() {
     return first(ranking().reversed());
   }
@@ -40,15 +41,15 @@ public record Metric(Measure measure, int nodes, SequencedMap<String, Samples> o
     return best().size() < of.size();
   }
 
-  /// The difference between the last of the best protocols and the next one, such as `23 ms
-  /// sooner`.
+  /// Describes the lead of the best protocols, such as `23 ms sooner`. It compares the last of them
+  /// with the next protocol in the ranking.
   public String lead() {
     int place = best().size();
     return measure.difference(median(place - 1), median(place));
   }
 
-  /// The difference between the first of the worst protocols and the one before, such as `23 ms
-  /// later`.
+  /// Describes the lag of the worst protocols, such as `23 ms later`. It compares the first of them
+  /// with the preceding protocol in the ranking.
   public String lag() {
     int place = of.size() - worst().size();
     return measure.difference(median(place), median(place - 1));

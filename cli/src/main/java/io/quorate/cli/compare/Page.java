@@ -29,7 +29,7 @@ public final class Page {
     return page.html.toString();
   }
 
-  /// The figures and the ranked configurations, without the sentences.
+  /// Returns the figures and the ranked configurations as JSON, without the sentences of advice.
   public static String json(Figures figures) {
     return new Gson().toJson(figures);
   }
@@ -66,7 +66,8 @@ public final class Page {
     }
     tables();
     method();
-    // Gson escapes characters that could end the element.
+    // The JSON is safe inside a script element, because Gson escapes characters that could end the
+    // element.
     html.append("<script type=\"application/json\" id=\"figures\">").append(json(figures));
     html.append("</script>\n</main></body></html>\n");
   }
@@ -108,7 +109,7 @@ public final class Page {
     html.append("</p>\n");
   }
 
-  // Advice
+  // The methods below write the sections with advice.
 
   private void recommendation(Recommendation recommendation) {
     int start = html.length();
@@ -122,7 +123,8 @@ public final class Page {
     bullets(recommendation.alternatives());
     line("<p class=\"soft\">%s</p>", Recommendation.RULE);
     line("</section>");
-    // The names of options are marked, because a browser would otherwise break lines within them.
+    // The names of options are wrapped in a span, because a browser would otherwise break lines
+    // within them.
     var section =
         html.substring(start).replaceAll(" (--[a-z-]+)", " <span class=\"flag\">$1</span>");
     html.replace(start, html.length(), section);
@@ -191,7 +193,7 @@ public final class Page {
     line("</ul>");
   }
 
-  // Figures
+  // The methods below write the sections with the measured figures.
 
   private void part(Part part) {
     if (figures.metrics().stream().noneMatch(metric -> metric.measure().part() == part)) {

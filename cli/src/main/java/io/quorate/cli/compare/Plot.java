@@ -132,7 +132,7 @@ final class Plot {
     line("link", across(from, nodes), down(from, nodes), across(to, nodes), down(to, nodes));
   }
 
-  /// A link with a head where it reaches the node.
+  /// Draws a link with an arrowhead where it reaches the node `to`.
   private void arrow(int from, int to, int nodes) {
     link(from, to, nodes);
     double x = across(to, nodes) - across(from, nodes);

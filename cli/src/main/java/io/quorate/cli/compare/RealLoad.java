@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <Q> the type of the requests
 final class RealLoad<Q extends MessageLite> {
+  /// The throughput and latency of one run of the load.
+  ///
   /// @param perSecond answers per second
   /// @param p50 the median latency in milliseconds
   /// @param p99 the 99th percentile in milliseconds
@@ -58,7 +60,7 @@ final class RealLoad<Q extends MessageLite> {
     return ByteString.copyFromUtf8("key/" + number * 7919 % KEYS);
   }
 
-  /// Puts of 256 bytes, over ten thousand keys.
+  /// Returns a load of puts with values of 256 bytes, spread over ten thousand keys.
   static RealLoad<?> puts(ManagedChannel channel, int clients) {
     var value = ByteString.copyFrom(new byte[VALUE]);
     return new RealLoad<>(
@@ -68,7 +70,7 @@ final class RealLoad<Q extends MessageLite> {
         clients);
   }
 
-  /// Gets of one key each.
+  /// Returns a load of gets that each read one key.
   static RealLoad<?> gets(ManagedChannel channel, int clients, boolean serializable) {
     return new RealLoad<>(
         channel,
@@ -120,7 +122,7 @@ final class RealLoad<Q extends MessageLite> {
     took[count++] = nanos;
   }
 
-  /// One client. Its calls run sequentially on the connection's thread.
+  /// One client of the closed-loop load. Its calls run sequentially on the connection's thread.
   private final class Client {
     private final long end;
     private final AtomicReference<@Nullable Throwable> failure;

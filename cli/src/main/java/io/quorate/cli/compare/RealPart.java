@@ -19,12 +19,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Measures real processes on this machine.
+/// Measures the protocols with real server processes on this machine.
 ///
 /// Each round measures every protocol on a new cluster, so that noise affects all of them equally.
 /// A round gives one sample per measure, except that each kill of a leader gives its own.
 public final class RealPart {
-  /// The amount of work.
+  /// How much work the measurement of real processes does.
   ///
   /// @param rounds the number of rounds
   /// @param warmUp the duration of the warm-up load in each round
@@ -50,6 +50,8 @@ public final class RealPart {
   private final Map<Measure, LinkedHashMap<String, List<Double>>> figures =
       new EnumMap<>(Measure.class);
 
+  /// Prepares the measurements, without starting a cluster yet.
+  ///
   /// @param program the command line of `quorate server`, without flags
   /// @param parent the parent of the temporary data directories
   public RealPart(List<String> program, Path parent, Workload effort, Progress progress) {
@@ -59,6 +61,8 @@ public final class RealPart {
     this.progress = progress;
   }
 
+  /// Runs all rounds of measurements, each with a new cluster for every protocol.
+  ///
   /// @throws IOException if a cluster fails
   public void run() throws IOException, InterruptedException {
     progress.at("warming up", 0, 1);

@@ -10,9 +10,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// The configurations for a demand, and the words that explain the best one.
+/// The ranked configurations of a group for the user's [Demand], and the text that explains the
+/// best one.
 ///
-/// @param choices the best comes first
+/// @param choices the configurations, with the best first
 public record Recommendation(Demand demand, List<Choice> choices) {
   static final String RULE =
       "A choice must survive the loss of as many regions as possible. Then the shortest mean call"
@@ -36,7 +37,8 @@ public record Recommendation(Demand demand, List<Choice> choices) {
     return new Recommendation(demand, ranked);
   }
 
-  @SuppressWarnings("EnumOrdinal") // the options are declared from the simplest one on
+  // the read options are declared in order, with the simplest first
+  @SuppressWarnings("EnumOrdinal")
   private static int rank(Choice choice) {
     return choice.reads().ordinal();
   }
@@ -58,7 +60,7 @@ public record Recommendation(Demand demand, List<Choice> choices) {
     return "Take %s.".formatted(best().name());
   }
 
-  /// The times of each region with the best choice.
+  /// Returns a table of the read and write latencies in each region, for the best configuration.
   Sheet times() {
     var rows =
         best().times().stream()
@@ -77,7 +79,7 @@ public record Recommendation(Demand demand, List<Choice> choices) {
         rows);
   }
 
-  /// What else the user must know about the best choice.
+  /// Returns further notes that the user must know about the best configuration.
   List<String> notes() {
     var best = best();
     var notes = new ArrayList<String>();
@@ -116,7 +118,8 @@ public record Recommendation(Demand demand, List<Choice> choices) {
     return notes;
   }
 
-  /// What the next best choice would change, and then each other read option and number of voters.
+  /// Describes what would change with the next best configuration, and then with each other read
+  /// option and number of voters.
   List<String> alternatives() {
     var best = best();
     var options = new LinkedHashSet<>(List.of(best.reads()));
@@ -146,7 +149,7 @@ public record Recommendation(Demand demand, List<Choice> choices) {
     return after.equals(before) ? after + " as before" : after + " instead of " + before;
   }
 
-  /// All choices in their order.
+  /// Returns a table of all configurations, with the best first.
   Sheet ranking() {
     var rows =
         choices.stream()

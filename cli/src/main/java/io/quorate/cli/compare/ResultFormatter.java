@@ -17,17 +17,18 @@ final class ResultFormatter {
     return String.format(Locale.ROOT, form, value);
   }
 
-  /// Such as `31 ms`.
+  /// Formats a duration in whole milliseconds, such as `31 ms`.
   static String millis(double milliseconds) {
     return milliseconds < 1 ? "under 1 ms" : number(Math.rint(milliseconds)) + " ms";
   }
 
-  /// A remark to put behind a figure that has too few samples. Otherwise empty.
+  /// Returns a remark to append to a figure that has too few samples, or an empty string if it has
+  /// enough.
   static String ifFew(Samples samples) {
     return samples.isEnough() ? "" : " (too few samples: %s)".formatted(samples.count());
   }
 
-  /// Such as `1.08 s`.
+  /// Formats milliseconds as seconds, such as `1.08 s`.
   static String seconds(double milliseconds) {
     return String.format(Locale.ROOT, "%.2f s", milliseconds / 1_000);
   }
@@ -42,7 +43,7 @@ final class ResultFormatter {
         : "%s (%s–%s)".formatted(median, low, high);
   }
 
-  /// Such as `a, b and c`.
+  /// Joins words into a list, such as `a, b and c`.
   static String list(List<?> words) {
     var text = words.stream().map(String::valueOf).toList();
     return text.size() < 2
@@ -50,7 +51,7 @@ final class ResultFormatter {
         : String.join(", ", text.subList(0, text.size() - 1)) + " and " + text.getLast();
   }
 
-  /// Such as `3, 5 and 7 nodes`.
+  /// Formats a list of cluster sizes, such as `3, 5 and 7 nodes`.
   static String nodes(List<Integer> nodes) {
     return list(nodes) + " nodes";
   }

@@ -10,7 +10,8 @@ public record Samples(List<Double> sorted, boolean exact) {
   /// 95 % of a normal distribution lie within this many standard deviations.
   private static final double NINETY_FIVE = 1.96;
 
-  /// With fewer samples, no two of them enclose the true median with 95 % confidence.
+  /// The minimum number of samples for a confidence interval. With fewer samples, no two of them
+  /// enclose the true median with 95 % confidence.
   private static final int FEW = 6;
 
   /// The minimum number of samples for a comparison. If two sets of four come from the same
@@ -81,24 +82,25 @@ public record Samples(List<Double> sorted, boolean exact) {
     return exact || count() >= ENOUGH;
   }
 
-  /// Whether both have enough samples for a comparison.
+  /// Whether both this set and `other` have enough samples for a comparison.
   public boolean isEnoughBeside(Samples other) {
     return isEnough() && other.isEnough();
   }
 
-  /// Whether the medians differ by at most 5 %.
+  /// Whether the medians of this set and `other` differ by at most 5 %.
   public boolean isClose(Samples other) {
     double greater = Math.max(Math.abs(median()), Math.abs(other.median()));
     return Math.abs(median() - other.median()) <= greater / 20;
   }
 
-  /// Whether there is no clear difference: too few samples, overlapping confidence intervals, or
-  /// close medians.
+  /// Whether this set of samples shows no clear difference from `other`: there are too few samples,
+  /// the confidence intervals overlap, or the medians are close.
   public boolean isLike(Samples other) {
     return !isEnoughBeside(other) || !isApartFrom(other);
   }
 
-  /// Whether the intervals and the medians differ, however few the samples are.
+  /// Whether the confidence intervals of this set and `other` are disjoint and their medians are
+  /// not close, however few the samples are.
   public boolean isApartFrom(Samples other) {
     return (low() > other.high() || other.low() > high()) && !isClose(other);
   }

@@ -4,7 +4,7 @@ import io.quorate.cli.compare.Measure.Part;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A table of figures for the terminal and the page.
+/// A table of figures, which is shown both in the terminal and on the HTML page.
 ///
 /// @param heads the column titles
 public record Sheet(String title, List<String> heads, List<List<String>> rows) {
@@ -75,7 +75,8 @@ public record Sheet(String title, List<String> heads, List<List<String>> rows) {
         rows);
   }
 
-  /// Such as `24/24 1.08 s 2/3 1/1`, in the order of the title.
+  /// Formats the results of one kind of partition as a table cell, such as `24/24 1.08 s 2/3 1/1`.
+  /// The figures are in the order in which the table's title names them.
   private static String cell(PartitionFigure figure) {
     if (!figure.partition().leavesQuorum(figure.nodes())) {
       return "no majority";

@@ -8,25 +8,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The short answer about a protocol: what it is clearly better at than all others, and what it is
-/// clearly worse at. [Advice] has the details.
+/// A short verdict on one protocol: where it is clearly better than all others, and where it is
+/// clearly worse. [Advice] has the details.
 ///
-/// @param strengths the greatest come first
-/// @param weaknesses the same
+/// @param strengths the protocol's strengths, with the greatest first
+/// @param weaknesses the protocol's weaknesses, with the greatest first
 /// @param hasFewSamples whether some comparisons could not show a difference
 public record ShortAnswer(
     String protocol, List<Reason> strengths, List<Reason> weaknesses, boolean hasFewSamples) {
-  /// The most reasons that are given, to keep the answer short.
+  /// The maximum number of reasons in a verdict, which keeps the answer short.
   private static final int MAX_REASONS = 5;
 
-  /// A pause must be shorter by this much to be a reason.
+  /// How much shorter a protocol's pause in writes must be than those of the others, before it
+  /// counts as a strength.
   private static final double NOTABLE_PAUSE_MILLIS = 100;
 
+  /// One strength or weakness of a protocol.
+  ///
   /// @param sentence what the protocol does better or worse than the next one
-  /// @param ratio of the two figures, at least 1; infinite for writes that do not resume
+  /// @param ratio the ratio of the two protocols' figures, at least 1; infinite for writes that do
+  ///   not resume
   public record Reason(String sentence, double ratio) {}
 
-  /// A piece of advice.
+  /// One paragraph of a verdict: a lead sentence, and the reasons for it.
   ///
   /// @param reasons sentences that follow the lead; may be empty
   public record Paragraph(String lead, List<String> reasons) {}
@@ -64,7 +68,7 @@ public record ShortAnswer(
         .toList();
   }
 
-  /// The sentences that follow the verdicts.
+  /// Returns the general remarks that are printed after the verdicts on the protocols.
   public static List<String> remarks(Figures figures) {
     var remarks = new ArrayList<String>();
     var few = withFewSamples(figures).stream().map(part -> "“" + part.title() + "”").toList();
@@ -93,9 +97,9 @@ public record ShortAnswer(
         .toList();
   }
 
-  /// The strengths or weaknesses of a protocol. A difference counts only if every cluster size
-  /// shows it. The size of the code does not count. If the user has given round trips, neither do
-  /// times that were measured at other distances.
+  /// Returns the strengths or the weaknesses of a protocol. A difference counts only if every
+  /// cluster size shows it. The size of the code does not count. If the user has given round-trip
+  /// times, latencies that were measured at other distances do not count either.
   private static List<Reason> reasons(Figures figures, String protocol, boolean isStrength) {
     var reasons = new ArrayList<Reason>();
     boolean hasRegions =
@@ -157,7 +161,9 @@ public record ShortAnswer(
             Double.POSITIVE_INFINITY));
   }
 
-  /// The partition in which this protocol saves the most time, if it pauses less than all others.
+  /// Returns a strength of the protocol if, in some network partition, its writes pause for less
+  /// time than those of all other protocols. It names the partition in which the protocol saves the
+  /// most time.
   private static Optional<Reason> shortestPauses(Figures figures, String protocol) {
     Reason found = null;
     double most = NOTABLE_PAUSE_MILLIS;
@@ -199,8 +205,8 @@ public record ShortAnswer(
         .count();
   }
 
-  /// Words one reason. Its sentence has the figure for the first cluster size, followed by the
-  /// figures for the others.
+  /// Puts one strength or weakness into words. The sentence gives the figure for the first cluster
+  /// size, followed by the figures for the other sizes.
   private static Reason reason(List<Metric> metrics, boolean isStrength) {
     var metric = metrics.getFirst();
     var ranking = ranking(metric, isStrength);
@@ -224,12 +230,15 @@ public record ShortAnswer(
         Math.max(one, next) / Math.min(one, next));
   }
 
-  /// The protocols from the best to the worst for a strength, and the other way round otherwise.
+  /// Ranks the protocols from the best to the worst when a strength is sought, and from the worst
+  /// to the best for a weakness.
   private static List<Map.Entry<String, Samples>> ranking(Metric metric, boolean isStrength) {
     return isStrength ? metric.ranking() : metric.ranking().reversed();
   }
 
-  /// @param difference such as `23 ms sooner`
+  /// Returns the sentence that states how a protocol differs from another in one measure.
+  ///
+  /// @param difference the difference in words, such as `23 ms sooner`
   private static String sentence(Measure measure, String difference) {
     var template =
         switch (measure) {

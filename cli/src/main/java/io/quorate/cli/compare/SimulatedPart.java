@@ -30,19 +30,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures clusters in the simulator. The same seeds give the same figures.
 public final class SimulatedPart {
-  /// Few seeds are enough, because the cost of a write hardly depends on the seed.
+  /// The maximum number of seeds for measuring the cost of a write. Few are enough, because that
+  /// cost hardly depends on the seed.
   private static final int COST_SEEDS = 5;
 
-  /// The latency of reads hardly depends on the seed either, so it gets just enough for a
-  /// comparison.
+  /// The maximum number of seeds for measuring reads. Their latency hardly depends on the seed, so
+  /// this is just enough for a comparison.
   private static final int READ_SEEDS = 4;
 
-  /// Few seeds are enough, because the message delay dominates.
+  /// The maximum number of seeds for experiments with nodes that are far apart. Few are enough,
+  /// because the message delay dominates.
   private static final int APART_SEEDS = 10;
 
   private static final double MILLISECOND = 1e6;
 
-  /// The runs in their order. Later rounds skip the runs that would begin after the time limit.
+  /// The planned simulation runs in their order, with one round for each seed. Later rounds skip
+  /// the runs that would begin after the time limit.
   private final List<List<FutureTask<?>>> rounds = new ArrayList<>();
 
   private final long endNanos;
@@ -59,8 +62,10 @@ public final class SimulatedPart {
   private final AtomicInteger done = new AtomicInteger();
   private final AtomicInteger all = new AtomicInteger();
 
+  /// Prepares the simulated experiments, without running them yet.
+  ///
   /// @param sizes the cluster sizes
-  /// @param demand null for none
+  /// @param demand the user's regions and calls, or null if the user has given none
   /// @param first the first seed
   /// @param count the number of seeds
   /// @param limit after this time, only runs that are needed for a recommendation begin
@@ -81,7 +86,7 @@ public final class SimulatedPart {
     this.progress = progress;
   }
 
-  /// Whether there was no time for all seeds.
+  /// Whether the time limit kept some seeds from running.
   public boolean isShortened() {
     return isShortened;
   }
@@ -123,8 +128,8 @@ public final class SimulatedPart {
     T run(long seed, Case of);
   }
 
-  /// The results of one experiment by case, in the order of the seeds. Empty where there was no
-  /// time.
+  /// The results of one experiment by case, in the order of the seeds. A result is empty if the
+  /// time limit kept its run from starting.
   private static final class Results<T> {
     private final LinkedHashMap<Case, List<Future<Optional<T>>>> results = new LinkedHashMap<>();
 
@@ -141,7 +146,7 @@ public final class SimulatedPart {
     }
   }
 
-  /// Plans runs of all clusters.
+  /// Plans the runs of one experiment, for each protocol and cluster size.
   ///
   /// @param isNeeded whether all seeds must run even after the time limit, because fewer runs could
   ///   not show a difference
@@ -244,7 +249,8 @@ public final class SimulatedPart {
     }
   }
 
-  /// The runs in the user's regions: each protocol, size and read option in its best layout.
+  /// The simulation runs in the user's regions. Each combination of protocol, cluster size and read
+  /// option runs in its best [Layout].
   private final class RegionRuns {
     private final Demand wanted;
     private final LinkedHashMap<Case, Layout> layouts = new LinkedHashMap<>();
@@ -314,14 +320,15 @@ public final class SimulatedPart {
     return (seed, one) -> ReadCost.measure(seed, one.nodes, one.agreeing(), level, atLeader);
   }
 
-  /// The loss of the leader. The experiment fails if a cluster finds no new leader. That would be a
-  /// bug, and would leave nothing to compare.
+  /// Returns the experiment that measures the fail-over after the loss of the leader. It fails if a
+  /// cluster finds no new leader. That would be a bug, and would leave nothing to compare.
   private static Experiment<Long> takeover(Takeover.Cause cause) {
     return (seed, one) ->
         found(Takeover.measure(seed, one.nodes, one.agreeing(), cause), seed, one);
   }
 
-  /// The loss of the leader's process, at a given round-trip time in milliseconds.
+  /// Returns the experiment that measures the fail-over after the leader's process ends, at a given
+  /// round-trip time in milliseconds.
   private static Experiment<Long> takeoverApart(int roundTrip) {
     var cause = Takeover.Cause.PROCESS_ENDS;
     var surroundings = new Takeover.Environment((long) (roundTrip * MILLISECOND), 0);

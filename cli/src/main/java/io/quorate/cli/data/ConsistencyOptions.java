@@ -38,7 +38,7 @@ final class ConsistencyOptions {
           "Wait until the node has this revision, for example the revision of an earlier write.")
   long minRevision;
 
-  /// Reads at this level.
+  /// Runs a query at the consistency level that the options choose.
   Found get(QuorateClient client, Query query) throws IOException {
     try {
       return applyTo(client).get(query);

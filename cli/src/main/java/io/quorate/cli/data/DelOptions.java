@@ -4,7 +4,7 @@ import io.quorate.client.Delete;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The arguments of a delete, also within a transaction.
+/// The arguments of a delete, either as a command of its own or within a transaction.
 final class DelOptions {
   @Mixin KeyRangeOptions keys = new KeyRangeOptions();
 

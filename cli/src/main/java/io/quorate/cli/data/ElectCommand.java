@@ -70,7 +70,8 @@ public final class ElectCommand extends ClusterCommand {
     try (var client = cluster.connect()) {
       var election = client.election(name, duration);
       var latch = new StopLatch();
-      var current = election.leader(); // fails if no node answers, or the group does not exist
+      // this call fails if no node answers, or the group does not exist
+      var current = election.leader();
       if (listen) {
         try (var observer = election.observe(leader -> print(leader, latch))) {
           return latch.await(observer::close);

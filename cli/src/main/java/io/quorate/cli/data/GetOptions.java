@@ -6,7 +6,7 @@ import java.util.Locale;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The arguments of a get, also within a transaction.
+/// The arguments of a get, either as a command of its own or within a transaction.
 final class GetOptions {
   /// The field to sort by, with etcdctl's names.
   enum Sort {

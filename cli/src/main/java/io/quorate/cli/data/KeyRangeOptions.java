@@ -16,7 +16,7 @@ final class KeyRangeOptions {
 
   @Mixin RangeFlags flags = new RangeFlags();
 
-  /// Whether this is a single key, not a range.
+  /// Whether the arguments name a single key, and not a range.
   boolean isSingle() {
     return flags.isSingle(end);
   }

@@ -76,7 +76,7 @@ public final class LockCommand extends ClusterCommand {
   }
 
   private interface Work {
-    /// Returns the exit code.
+    /// Does the command's work while the lock is held, and returns the exit code.
     int run(HeldLock lock) throws IOException, InterruptedException;
   }
 

@@ -62,7 +62,8 @@ public final class LocksCommand extends ClusterCommand {
     }
   }
 
-  /// Takes the named lock away. A read lock is taken from all its holders.
+  /// Breaks the named lock by taking it away from its holder. A read lock is taken from all its
+  /// holders.
   private int breakLock(QuorateClient client, List<LockStatus> locks) {
     boolean isBroken = false;
     for (var lock : locks) {
@@ -82,7 +83,7 @@ public final class LocksCommand extends ClusterCommand {
     return isBroken ? 0 : 1;
   }
 
-  /// Empty if the lease has just ended.
+  /// Returns the remaining time of a lock's lease, or nothing if the lease has just ended.
   private static OptionalLong remaining(QuorateClient client, LockStatus lock) {
     try {
       return OptionalLong.of(Math.max(0, client.leases().status(lock.lease(), false).remaining()));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The arguments of a put, also within a transaction.
+/// The arguments of a put, either as a command of its own or within a transaction.
 final class PutOptions {
   @Parameters(index = "0", paramLabel = "KEY")
   String key = "";
@@ -30,6 +30,8 @@ final class PutOptions {
   @Option(names = "--prev-kv", description = "Print the previous value.")
   boolean previous;
 
+  /// Returns the put that the arguments describe.
+  ///
   /// @throws UsageException if there is no value among the arguments
   Put operation() {
     if (value == null) {

@@ -12,6 +12,8 @@ final class StandardInput {
 
   private StandardInput() {}
 
+  /// Reads a value from stdin.
+  ///
   /// @throws UsageException if stdin is a terminal, where a user would not expect to type a value
   static ByteSequence value() throws IOException {
     if (Terminal.isInteractive()) {

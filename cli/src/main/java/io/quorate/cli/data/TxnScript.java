@@ -23,7 +23,8 @@ import picocli.CommandLine;
 /// Parses transactions in the syntax of `etcdctl txn`: comparisons such as `value("key") = "text"`,
 /// and the operations put, get and del.
 final class TxnScript {
-  // Possessive quantifiers: backtracking would need a stack frame per character.
+  // This pattern for a quoted string uses possessive quantifiers, because backtracking would need a
+  // stack frame per character.
   private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
   private static final Pattern COMPARISON =
       Pattern.compile(
@@ -86,8 +87,8 @@ final class TxnScript {
       return all;
     }
 
-    /// Checks only the input that is already available, so that it does not block on a terminal or
-    /// an open pipe.
+    /// Fails if text follows the script's third part. It checks only the input that is already
+    /// available, so that it does not block on a terminal or an open pipe.
     void requireEnd() throws IOException {
       while (text.ready() || in.available() > 0) {
         var line = next();
@@ -99,7 +100,7 @@ final class TxnScript {
       }
     }
 
-    /// Returns null at the end of the input.
+    /// Returns the next line of the script, or null at the end of the input.
     private @Nullable String next() throws IOException {
       number++;
       try {

@@ -13,9 +13,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Accounts in several groups, between which clients move money. Money is never created or lost.
+/// The bank of `quorate demo`: accounts in several groups, between which clients move money. Money
+/// is never created or lost.
 public final class Bank implements AutoCloseable {
-  /// Each group begins with the protocol of its name.
+  /// The names of the bank's groups. Each group begins with the protocol that it is named after.
   private static final List<String> GROUPS = List.of("paxos", "raft", "zab");
 
   private static final int ACCOUNTS = 10;
@@ -61,12 +62,12 @@ public final class Bank implements AutoCloseable {
     });
   }
 
-  /// Lets a group continue with another protocol, while money is moved.
+  /// Switches a group to another protocol, while the transfers continue.
   public void switchProtocol(String group, String protocol) {
     client.groups().switchProtocol(group, protocol);
   }
 
-  /// Moves money until [#stopWork].
+  /// Makes random transfers until [#stopWork] is called.
   public void work() {
     while (isWorking.get()) {
       var attempts = new AtomicInteger();
@@ -78,7 +79,8 @@ public final class Bank implements AutoCloseable {
         });
         transfers.incrementAndGet();
       } catch (QuorateException e) {
-        // Either no money was moved, or all of it: the sum stays the same.
+        // A failed transfer has moved either no money or the whole amount, so the sum of all
+        // accounts stays the same.
       }
       conflicts.addAndGet(Math.max(0, attempts.get() - 1));
     }
@@ -94,8 +96,8 @@ public final class Bank implements AutoCloseable {
     }
   }
 
-  /// One transfer. Its accounts are chosen before the transaction begins, because a retry has to
-  /// use the same ones.
+  /// A transfer between two accounts. They are chosen before the transaction begins, because a
+  /// retry has to use the same accounts.
   private record Transfer(Account from, Account to, int amount) {
     static Transfer random() {
       var random = ThreadLocalRandom.current();

@@ -106,8 +106,8 @@ public final class DemoCommand extends CommandGroup {
       int killed = -1;
       boolean isSwitched = false;
       boolean isBack = false;
-      // The loop runs beyond its time until the killed node is started again, because a slow check
-      // may have used up that time.
+      // The loop continues past the demo's duration until the killed node has been restarted,
+      // because a slow check may have used up that time.
       for (double now = 0; now < seconds || !isBack; now = (System.nanoTime() - start) / 1e9) {
         if (!isSwitched && now >= seconds / 6.0) {
           isSwitched = true;
@@ -150,7 +150,8 @@ public final class DemoCommand extends CommandGroup {
       try {
         sums = bank.audit();
       } catch (QuorateException e) {
-        Thread.sleep(PAUSE_MILLIS); // Ctrl-C ends the nodes, too, perhaps before the hook runs
+        // Ctrl-C also ends the nodes, perhaps before the shutdown hook runs
+        Thread.sleep(PAUSE_MILLIS);
         if (!isStopping) {
           output.note("quorate: a check got no answer: " + e.getMessage());
         }

@@ -87,7 +87,8 @@ final class KubernetesApi implements Rollout.Api, ReleaseState.Api {
   private Resource send(String method, String group, String path, String body)
       throws IOException, InterruptedException {
     var url = URI.create("%s%s/namespaces/%s/%s".formatted(server, group, namespace, path));
-    var token = Files.readString(ACCOUNT.resolve("token")).strip(); // Kubernetes renews it
+    // the token is read for each call, because Kubernetes renews it
+    var token = Files.readString(ACCOUNT.resolve("token")).strip();
     var request =
         HttpRequest.newBuilder(url)
             .method(method, BodyPublishers.ofString(body))

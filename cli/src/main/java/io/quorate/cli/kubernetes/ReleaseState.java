@@ -11,13 +11,17 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/// Writes what a release must keep outside its volumes. The templates cannot do that, because a
-/// tool such as Argo CD renders them anew for each sync, without reading the installed release.
+/// Writes the state that a Helm release must keep outside its volumes. The chart's templates cannot
+/// do that, because a tool such as Argo CD renders them anew for each sync, without reading the
+/// installed release.
 final class ReleaseState {
-  /// The calls of the Kubernetes API. A path is like `secrets/quorate`.
+  /// The calls of the Kubernetes API that read and write a release's state. A path names a
+  /// resource, such as `secrets/quorate`.
   interface Api {
     Resource get(String path) throws IOException, InterruptedException;
 
+    /// Changes the resource at `path`.
+    ///
     /// @param changes a JSON merge patch
     void patch(String path, String changes) throws IOException, InterruptedException;
   }

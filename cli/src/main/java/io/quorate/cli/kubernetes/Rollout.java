@@ -14,22 +14,24 @@ import java.util.stream.Stream;
 
 /// Follows the rollout of a StatefulSet or a Deployment, and replaces the pods that block it.
 ///
-/// A StatefulSet replaces the next pod only when the last one is ready, and a node is ready only
-/// with a quorum. So if most pods fail, the first new pod would wait forever for pods that still
-/// have the old, broken settings.
+/// A StatefulSet replaces the next pod only when the previous one is ready, and a node is ready
+/// only with a quorum. So if most pods fail, the first new pod would wait forever for pods that
+/// still have the old, broken settings.
 final class Rollout {
-  /// The calls of the Kubernetes API.
+  /// The calls of the Kubernetes API that following a rollout needs.
   interface Api {
-    /// @param path such as `statefulsets/quorate`
+    /// Reads a StatefulSet or a Deployment.
+    ///
+    /// @param path its kind and name, such as `statefulsets/quorate`
     Resource workload(String path) throws IOException, InterruptedException;
 
     List<Resource> pods(String selector) throws IOException, InterruptedException;
 
-    /// Fails if the pod with this name has another uid by now.
+    /// Deletes a pod. The call fails if the pod with this name has another uid by now.
     void deletePod(String name, String uid) throws IOException, InterruptedException;
   }
 
-  /// A pod keeps crashing with the new settings.
+  /// Thrown if a pod keeps crashing with the new settings.
   static final class FailedException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -60,7 +62,9 @@ final class Rollout {
   private boolean hasBegun;
   private boolean hasServed;
 
-  /// @param path as in [Api#workload]
+  /// Prepares to follow the rollout of one workload.
+  ///
+  /// @param path the kind and name of the workload, as in [Api#workload]
   Rollout(Api api, String path, Consumer<String> log) {
     this.api = api;
     this.path = path;
@@ -80,7 +84,8 @@ final class Rollout {
             .map(label -> label.getKey() + "=" + label.getValue().getAsString())
             .collect(Collectors.joining(","));
     var revision = workload.text("status.updateRevision");
-    // An evicted pod of a Deployment stays listed beside its successor. A StatefulSet deletes it.
+    // Pods of a Deployment that have ended are left out, because an evicted one stays listed beside
+    // its successor. A StatefulSet deletes such a pod.
     var pods =
         api.pods(selector).stream()
             .filter(pod -> !revision.isEmpty() || !ENDED.contains(pod.text("status.phase")))
@@ -122,8 +127,10 @@ final class Rollout {
         .anyMatch(each -> each.text("type").equals("Ready") && each.text("status").equals("True"));
   }
 
-  /// @param revision the one that pods should have; empty for a Deployment, which replaces outdated
-  ///   pods itself
+  /// Examines a pod that is not ready, and replaces it if that may help the rollout.
+  ///
+  /// @param revision the revision that pods should have; empty for a Deployment, which replaces
+  ///   outdated pods itself
   /// @return the state of the pod, for people
   private String handleUnready(Resource pod, String revision, boolean areAllNew)
       throws IOException, InterruptedException, FailedException {
@@ -179,7 +186,8 @@ final class Rollout {
     return (present.isEmpty() ? container.text("lastState.terminated.message") : present).strip();
   }
 
-  /// Why a container does not run. During a long backoff, Kubernetes may show only its last exit.
+  /// Returns the reason why a container does not run. A failed exit counts as `CrashLoopBackOff`,
+  /// because during a long backoff Kubernetes may show only the container's last exit.
   private static String reasonOf(Resource container) {
     return container.number("state.terminated.exitCode") == 0
         ? container.text("state.waiting.reason")

@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `quorate rollout WORKLOAD…`.
+/// The command `quorate rollout WORKLOAD…`, with which the jobs of the Helm chart wait until all
+/// pods have their new settings and are ready.
 @Command(
     name = "rollout",
     hidden = true,

@@ -10,7 +10,9 @@ import io.quorate.simulation.lab.Scene;
 final class BrokenRuns {
   private BrokenRuns() {}
 
-  /// @param scene one that has a [rule][Scene#rule]
+  /// Returns the recorded run of a scene's broken protocol.
+  ///
+  /// @param scene a scene that has a [rule][Scene#rule]
   static Recording of(Scene scene) {
     return new Gson()
         .fromJson(LabPage.read("broken/%s.json".formatted(scene.id())), Recording.class);

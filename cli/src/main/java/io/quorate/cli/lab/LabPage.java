@@ -10,7 +10,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 
-/// The files of the lab's page, separately or as one file.
+/// Provides the files of the lab's web page, either separately or combined into one HTML file.
 public final class LabPage {
   static final String INDEX = "index.html";
 
@@ -78,7 +78,8 @@ public final class LabPage {
     return read(INDEX).replace(STYLE, head).replace(SCRIPT, scripts);
   }
 
-  /// A module in a `data:` URL has no folder, so it imports the others through the import map.
+  /// Encodes a JavaScript module as a `data:` URL. Such a module has no folder, so its imports of
+  /// other modules are changed to use the import map.
   private static String moduleUrl(String name) {
     return dataUrl("text/javascript", read(name).replace(" from './", " from 'lab/"));
   }

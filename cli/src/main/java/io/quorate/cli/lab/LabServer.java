@@ -50,7 +50,9 @@ public final class LabServer implements AutoCloseable {
     this.programme = programme;
   }
 
-  /// @param port 0 for a free one
+  /// Starts the lab's HTTP server on the loopback address.
+  ///
+  /// @param port the port to listen on, or 0 for any free port
   public static LabServer start(int port, Programme programme) throws IOException {
     HttpServer http;
     try {
@@ -154,7 +156,7 @@ public final class LabServer implements AutoCloseable {
     }
   }
 
-  /// Executes one run at a time, which bounds the memory.
+  /// Executes the requested simulation run. Only one executes at a time, which bounds the memory.
   private synchronized Answer execute(JsonObject request, boolean asFile) {
     var show = programme.show(request.isEmpty() ? programme.opening() : request);
     return asFile

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What a lab offers: the scenes, or one seed of the simulator.
+/// The simulation runs that a lab offers: either the scenes, or one seed of the simulator.
 public sealed interface Programme {
   /// The request for the first run.
   JsonObject opening();
@@ -22,7 +22,8 @@ public sealed interface Programme {
   /// @throws IllegalArgumentException with a message for the user if the request is not valid
   Show show(JsonObject request);
 
-  /// Each run is executed with all protocols that its scene has.
+  /// The programme that offers the lab's scenes. Each run is executed with all protocols that its
+  /// scene has.
   ///
   /// @param protocol the protocol to show first, where a scene has it
   record Scenes(Scene first, String protocol) implements Programme {
@@ -74,6 +75,8 @@ public sealed interface Programme {
     }
   }
 
+  /// The programme that replays one seed of the simulator.
+  ///
   /// @param options the options of `quorate sim` that give the plan
   /// @param from the time to show first, in microseconds
   record Seed(Plan plan, String options, long from) implements Programme {

@@ -36,7 +36,7 @@ public final class Setups {
         .orElseThrow();
   }
 
-  /// Only the scene is required.
+  /// Parses the page's request for a run. Of its fields, only the scene is required.
   static Lab.Setup parse(JsonObject request) {
     var scene = scene(text(request, "scene"));
     int nodes =

@@ -7,10 +7,10 @@ import io.quorate.simulation.lab.Scene;
 import java.util.List;
 import java.util.Map;
 
-/// Everything that the page needs to play a run. It has the same type in `types.js`.
+/// Everything that the page needs to play a run. The page declares the same type in `types.js`.
 ///
 /// @param summary the text with which the run begins
-/// @param request what determines the run
+/// @param request the parameters that determine the run
 /// @param scenes the scenes that the user may choose; empty for a seed of the simulator
 /// @param view the protocol to show first, or `all`
 /// @param captions the title of each recording, if they are not the names of their protocols
@@ -31,11 +31,14 @@ public record Show(
     long limit,
     List<Recording> recordings) {
 
-  /// @param isInCourse whether the course leads through it
+  /// A scene that the user may choose on the page.
+  ///
+  /// @param isInCourse whether the scene is part of the lab's course
   /// @param titles its title in each view
   public record Choice(String id, String title, boolean isInCourse, Map<String, String> titles) {}
 
-  /// The result is safe inside an HTML element, because Gson escapes `<`, `>` and `&`.
+  /// Returns this record as JSON. The result is safe inside an HTML element, because Gson escapes
+  /// `<`, `>` and `&`.
   String toJson() {
     return new Gson().toJson(this);
   }

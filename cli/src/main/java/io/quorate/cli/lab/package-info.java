@@ -1,5 +1,6 @@
-/// The server and the page of `quorate lab`. The server keeps no state: the page sends what
-/// determines a run, and gets its recordings. The files of the page are resources of this package.
+/// The server and the page of `quorate lab`. The server keeps no state: the page sends the
+/// parameters of a simulation run, and gets the recordings of that run. The files of the page are
+/// resources of this package.
 @NullMarked
 package io.quorate.cli.lab;
 

@@ -20,12 +20,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The nodes of `quorate dev`, which the console can stop and start. One always runs, because only
-/// a running node serves the console. Thread-safe.
+/// The nodes of `quorate dev`, which the console can stop and start. At least one node always runs,
+/// because only a running node serves the console. Thread-safe.
 final class DevCluster implements NodeControl {
   private static final Logger LOG = LoggerFactory.getLogger(DevCluster.class);
 
-  /// @param server the latest run of the node
+  /// The configuration and current state of one node.
+  ///
+  /// @param server the server from the node's latest start
   /// @param failure why its last start has failed, or empty
   private record Slot(ServerConfig config, Server server, State state, String failure) {
     Slot in(State next, String why) {
@@ -40,7 +42,8 @@ final class DevCluster implements NodeControl {
   private final FirstFailure failure;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
 
-  /// The thread for stops and starts. They wait for a node's loop, so they cannot run on one.
+  /// The thread that stops and starts nodes. These tasks wait for a node's loop, so they cannot run
+  /// on such a loop.
   private final ExecutorService changes =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("quorate-dev").daemon().factory());
 
@@ -64,12 +67,14 @@ final class DevCluster implements NodeControl {
     return List.copyOf(slots.values());
   }
 
-  /// The latest run of each node.
+  /// Returns the server from the latest start of each node.
   List<Server> servers() {
     return all().stream().map(Slot::server).toList();
   }
 
-  /// @param node counts from 0
+  /// Returns a summary of one node's state.
+  ///
+  /// @param node the node's index, from 0
   Server.Summary summary(int node) throws InterruptedException {
     var slot = all().get(node);
     return slot.state == State.RUNNING

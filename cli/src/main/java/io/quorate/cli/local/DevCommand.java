@@ -148,7 +148,8 @@ public final class DevCommand extends BaseCommand {
     return IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
   }
 
-  /// Node IDs are derived from the addresses of all nodes, so the number of nodes cannot change.
+  /// Fails if the data directory holds a cluster with another number of nodes. Node IDs are derived
+  /// from the addresses of all nodes, so the number of nodes cannot change.
   private void requireSameNodeCount() throws IOException {
     if (!Files.isDirectory(dataDir)) {
       return;
@@ -305,8 +306,8 @@ public final class DevCommand extends BaseCommand {
     }
   }
 
-  /// Opens and closes a session, which makes the group a tree before a put can make that
-  /// impossible.
+  /// Opens and closes a ZooKeeper session. This makes the group a tree, before a put of an ordinary
+  /// key can make that impossible.
   private void openFirstSession() throws IOException {
     var frames = new WireWriter();
     new ConnectRequest(0, 0, 0, Bytes.EMPTY, false).write(frames);

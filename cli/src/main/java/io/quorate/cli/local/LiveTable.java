@@ -38,7 +38,8 @@ final class LiveTable {
     } while (!end.await(REFRESH_SECONDS, TimeUnit.SECONDS));
   }
 
-  /// Ends the refresh. Once this returns, no node is accessed any more, so they can be stopped.
+  /// Stops refreshing the table. Once this returns, the table accesses no node any more, so the
+  /// nodes can be stopped.
   synchronized void end() {
     ended = true;
   }

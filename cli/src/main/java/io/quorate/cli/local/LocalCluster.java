@@ -31,7 +31,7 @@ public final class LocalCluster extends ConnectedCluster {
       startAll(InsecureChannelCredentials.create());
       awaitSync();
     } catch (IOException | InterruptedException | RuntimeException e) {
-      close(); // the caller receives no object to close
+      close(); // the caller receives no cluster that it could close
       throw e;
     }
   }
@@ -71,7 +71,7 @@ public final class LocalCluster extends ConnectedCluster {
     try {
       Directories.delete(directory());
     } catch (IOException e) {
-      // The rest stays in the temporary directory.
+      // Files that cannot be deleted stay in the temporary directory.
     }
   }
 }

@@ -28,9 +28,9 @@ public final class AcceptOption {
         "'%s' is not one of the risks %s".formatted(name, List.of(Risk.values())));
   }
 
-  /// Prints a finding as a warning if its risk is accepted.
+  /// Requires that the operator has accepted a risk, and then prints the finding as a warning.
   ///
-  /// @throws UsageException if it is not
+  /// @throws UsageException if the risk is not accepted
   public void require(Risk risk, String finding, Output output) {
     if (!risks.contains(risk)) {
       throw new UsageException(risk.refusal(finding));

@@ -5,7 +5,7 @@ import io.quorate.move.calls.Side;
 import java.time.Duration;
 import java.util.List;
 
-/// What the options say about a cluster, for a command that makes its own gRPC calls.
+/// The settings for connecting to a cluster, for a command that makes its own gRPC calls.
 ///
 /// @param logins the users to try, in order
 public record Access(

@@ -55,22 +55,24 @@ public final class ClusterOptions {
 
   @Mixin SecurityOptions security = new SecurityOptions();
 
-  /// The group whose data to use.
+  /// Returns the name of the group that the command works on, which is `default` unless the user
+  /// names another.
   public String groupName() {
     return coversAll() ? GroupEntry.DEFAULT : namedGroup(group, System.getenv());
   }
 
-  /// Whether no group is named. Some commands then show all of them.
+  /// Whether the user has named no group. Some commands then show all groups.
   public boolean coversAll() {
     return namedGroup(group, System.getenv()).isEmpty();
   }
 
-  /// Whether a command that shows all groups by default has to show this one.
+  /// Whether a command that shows all groups by default has to show the group `name`.
   public boolean covers(String name) {
     return coversAll() || groupName().equals(name);
   }
 
-  /// The group of the option, or else of the variable; empty if there is none.
+  /// Returns the group that `--group` names, or else the variable `QUORATE_GROUP`. The result is
+  /// empty if neither names one.
   public static String namedGroup(String option, Map<String, String> environment) {
     return option.isEmpty() ? environment.getOrDefault("QUORATE_GROUP", "").strip() : option;
   }
@@ -90,8 +92,8 @@ public final class ClusterOptions {
     return connect(givenEndpoints(), GroupEntry.DEFAULT);
   }
 
-  /// Connects for a change of members. By default it can call all of them, because the change may
-  /// stop the node at the default endpoint.
+  /// Connects for a change of members. By default the client can call all members, because the
+  /// change may stop the node at the default endpoint.
   public QuorateClient connectToAnyMember() {
     requireNoGroup();
     var addresses = new ArrayList<>(givenEndpoints());
@@ -102,7 +104,8 @@ public final class ClusterOptions {
     return connect(addresses, GroupEntry.DEFAULT);
   }
 
-  /// Connects for a command that runs for a long time, and outlives the given members.
+  /// Connects with a client that follows changes of members, for a command that runs so long that
+  /// it may outlive the given ones.
   public QuorateClient connectFollowingMembers() {
     requireNoGroup();
     var client = builder(givenEndpoints()).followingMembers();
@@ -131,8 +134,8 @@ public final class ClusterOptions {
     }
   }
 
-  /// Prefers a member's URL with the scheme of the command. A command with TLS never changes to
-  /// plaintext, where its password could be read.
+  /// Chooses one of a member's client URLs, and prefers the scheme that the command uses. A command
+  /// with TLS never changes to plaintext, where its password could be read.
   static Optional<String> address(List<String> urls, boolean isSecure) {
     return urls.stream()
         .filter(url -> !url.startsWith("unix"))
@@ -140,7 +143,9 @@ public final class ClusterOptions {
         .map(url -> isSecure ? url.replaceFirst("^http://", HTTPS) : url);
   }
 
-  /// @throws UsageException if a variable of the commands is misspelled
+  /// Checks the names of the environment variables that the commands read.
+  ///
+  /// @throws UsageException if one of them is misspelled
   static void refuseMisspellings(Map<String, String> environment) {
     Misspellings.refuse(
         environment,
@@ -164,11 +169,11 @@ public final class ClusterOptions {
     return givenEndpoints(endpoints, System.getenv());
   }
 
-  /// The endpoints of the option, or else of the first variable that has any. Ignores empty names,
-  /// as after a trailing comma.
+  /// Returns the endpoints of `--endpoints`, or else of the first environment variable that has
+  /// any. Empty names, as after a trailing comma, are ignored.
   ///
-  /// @throws UsageException if the option is empty, as from a script's unset variable: the default
-  ///   may be another cluster
+  /// @throws UsageException if the option is empty, as from a script's unset variable, because the
+  ///   default endpoint may belong to another cluster
   public static List<String> givenEndpoints(List<String> option, Map<String, String> environment) {
     if (!option.isEmpty() && option.stream().allMatch(String::isBlank)) {
       throw new UsageException(
@@ -188,22 +193,24 @@ public final class ClusterOptions {
     return endpoints.stream().map(String::strip).filter(each -> !each.isEmpty()).toList();
   }
 
-  /// Where a command begins if no endpoints are given. Unlike given endpoints, these do not keep
-  /// `quorate status` from asking all members.
+  /// Returns the endpoints that a command calls first if none are given. Unlike given endpoints,
+  /// these do not keep `quorate status` from asking all members.
   private static List<String> defaultEndpoints() {
     var text = System.getenv().getOrDefault("QUORATE_DEFAULT_ENDPOINTS", "");
     var listed = withoutBlanks(List.of(text.split(",")));
     return listed.isEmpty() ? List.of(DEFAULT_ENDPOINT) : listed;
   }
 
-  /// The error message of a node, prefixed by its endpoint unless it contains it.
+  /// Returns the error message of a node, prefixed by the node's endpoint unless the message
+  /// already contains that endpoint.
   public static String problem(String endpoint, QuorateException failure) {
     var message = String.valueOf(failure.getMessage());
     var problem = message.contains(endpoint) ? message : endpoint + ": " + message;
     return Failures.is(failure, Failure.USER_EMPTY) ? problem + ": log in with --user" : problem;
   }
 
-  /// The same options for a command that does not use the Java client.
+  /// Returns the connection options as an [Access], for a command that does not use the Java
+  /// client.
   public Access access() {
     var given = givenEndpoints();
     var user = security.user(System.getenv());
@@ -256,7 +263,9 @@ public final class ClusterOptions {
     return name.equals(GroupEntry.DEFAULT) ? client.build() : client.group(name).build();
   }
 
-  /// @param addresses if there are none, the default endpoint is called
+  /// Returns a builder of clients with the command's timeout.
+  ///
+  /// @param addresses the endpoints to call; if there are none, the default endpoint is called
   private ClientBuilder builder(List<String> addresses) {
     Logging.silenceClient();
     return QuorateClient.builder()

@@ -7,6 +7,8 @@ import java.util.Locale;
 
 /// The names of protocols, for help texts and completion.
 public final class ProtocolNames implements Iterable<String> {
+  /// Returns the name of the protocol that the user has typed, in lower case.
+  ///
   /// @throws UsageException if there is no such protocol
   public static String parse(String typed) {
     var name = typed.strip().toLowerCase(Locale.ROOT);

@@ -17,7 +17,7 @@ public final class RangeFlags {
   @Option(names = "--from-key", description = "KEY and all keys after it.")
   boolean fromKey;
 
-  /// Whether this is a single key, not a range.
+  /// Whether the arguments name a single key, and not a range.
   public boolean isSingle(@Nullable String end) {
     return end == null && !prefix && !fromKey;
   }

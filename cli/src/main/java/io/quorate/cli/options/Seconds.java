@@ -8,6 +8,8 @@ public final class Seconds {
 
   private Seconds() {}
 
+  /// Checks that an option's number of seconds is in the allowed range.
+  ///
   /// @param option names the option in the error
   /// @throws UsageException unless the value is from `least` to one year
   public static void check(String option, double value, Number least) {

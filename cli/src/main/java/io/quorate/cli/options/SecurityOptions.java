@@ -11,7 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// etcdctl's options for TLS and users. An option wins over its variable.
+/// The options for TLS and users, as etcdctl has them. An option takes precedence over its
+/// environment variable.
 public final class SecurityOptions {
   public static final String INSECURE = "--insecure-skip-tls-verify";
 
@@ -54,6 +55,8 @@ public final class SecurityOptions {
 
   record User(String name, String password) {}
 
+  /// Sets the TLS options and the user on a client's builder.
+  ///
   /// @throws UsageException if the options are incomplete
   void applyTo(ClientBuilder client, Map<String, String> environment) {
     applyTlsTo(client, environment);
@@ -110,8 +113,9 @@ public final class SecurityOptions {
     };
   }
 
-  /// With a separate password, a colon belongs to the name. But the variable for the password does
-  /// not override `--user NAME:PASSWORD`.
+  /// Returns the user's name and password. If the password is given separately, a colon is part of
+  /// the name. But the environment variable for the password does not override `--user
+  /// NAME:PASSWORD`.
   ///
   /// @return null if no user is named
   @Nullable User user(Map<String, String> environment) {

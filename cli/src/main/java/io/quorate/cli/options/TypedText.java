@@ -55,7 +55,7 @@ public final class TypedText {
     }
   }
 
-  /// Restores the original bytes.
+  /// Converts decoded text back to its original bytes, including those that were not valid UTF-8.
   public static ByteSequence bytes(String text) {
     var bytes = new ByteArrayOutputStream(text.length());
     text.codePoints()

@@ -9,8 +9,8 @@ public final class Failures {
 
   private Failures() {}
 
-  /// Advice to append to an error message. It need not name a group, because `quorate status`
-  /// covers all of them.
+  /// Returns advice to append to the error message of a failure. The advice need not name a group,
+  /// because `quorate status` covers all groups.
   private static String remedy(QuorateException failure) {
     return switch (Failure.of(failure.reason(), "")) {
       case UNREACHABLE -> ". Is a node running there? See --endpoints.";
@@ -38,8 +38,8 @@ public final class Failures {
     return failure.reason().equals(reason.name());
   }
 
-  /// Whether a call has failed as it does while its group has no quorum. The client may then report
-  /// one of the nodes that are down.
+  /// Whether a call has failed in a way that is typical of a group without a quorum. That includes
+  /// an unreachable node, because the client may report one of the nodes that are down.
   public static boolean mayLackQuorum(QuorateException failure) {
     return switch (Failure.of(failure.reason(), "")) {
       case NO_LEADER,
@@ -59,8 +59,8 @@ public final class Failures {
     return "quorate: " + withoutProgram(String.valueOf(failure.getMessage())) + remedy(failure);
   }
 
-  /// Removes the prefix `quorate: `, with which the errors that etcd does not have begin. A line
-  /// should name the program only once.
+  /// Removes the prefix `quorate: ` from a message, so that a line names the program only once.
+  /// Errors that etcd does not have begin with this prefix.
   public static String withoutProgram(String message) {
     return message.replaceFirst("^quorate: ", "");
   }

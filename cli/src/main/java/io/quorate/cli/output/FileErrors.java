@@ -7,7 +7,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/// Explains why a file cannot be written. The messages of the JDK often contain only its name.
+/// Explains why a file cannot be written, because the messages of the JDK often contain only the
+/// file's name.
 public final class FileErrors {
   private FileErrors() {}
 

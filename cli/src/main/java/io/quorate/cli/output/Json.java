@@ -20,6 +20,8 @@ import java.util.function.Function;
 public final class Json {
   private Json() {}
 
+  /// Builds a JSON object from alternating names and values.
+  ///
   /// @param fields a name, its value, the next name, and so on. A value is a text, a number, a
   ///   boolean, or JSON
   public static JsonObject object(Object... fields) {
@@ -74,6 +76,8 @@ public final class Json {
     return object;
   }
 
+  /// Converts the result of a get to JSON.
+  ///
   /// @param query the query that was answered, which may exclude values
   public static JsonObject of(Found found, Query query) {
     var object = new JsonObject();

@@ -43,7 +43,8 @@ public final class Output {
     spec.commandLine().getOut().println(text);
   }
 
-  /// Prints a line on stderr every few seconds, and so nothing for quick work.
+  /// Reports the progress of a long task on stderr, at most once every few seconds. Tasks that
+  /// finish quickly print nothing.
   public void progress(Supplier<String> line) {
     if (System.nanoTime() - progressShownAt >= PROGRESS_NANOS) {
       progressShownAt = System.nanoTime();
@@ -76,7 +77,7 @@ public final class Output {
     line(object.toString());
   }
 
-  /// Prints the object as JSON, or else the line.
+  /// Prints a command's result: `object` if the output format is JSON, and otherwise `line`.
   public void result(JsonObject object, String line) {
     line(isJson() ? object.toString() : line);
   }
@@ -85,7 +86,7 @@ public final class Output {
     table.lines().forEach(this::line);
   }
 
-  /// Lines that replace each other on the terminal.
+  /// Returns a new [Screen] on stdout, whose lines each update overwrites.
   public Screen screen() {
     return new Screen(spec.commandLine().getOut());
   }

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Standard output, for text in UTF-8 and for bytes. Remembers why a write failed, which a
-/// `PrintWriter` does not.
+/// The standard output of a command, for text in UTF-8 and for bytes. Unlike a `PrintWriter`, it
+/// remembers why a write failed.
 public final class Results extends OutputStream {
   private final OutputStream out;
   private volatile @Nullable String failure;
@@ -27,7 +27,7 @@ public final class Results extends OutputStream {
     return new Writer(this);
   }
 
-  /// Writes text, and bytes as they are.
+  /// A `PrintWriter` that can also write raw bytes between its text.
   static final class Writer extends PrintWriter {
     private final Results results;
 
@@ -46,7 +46,8 @@ public final class Results extends OutputStream {
     }
   }
 
-  /// Why a write failed. Empty if only the reader has gone, as with `| head`.
+  /// Returns why a write to stdout failed. The result is empty if none failed, or if only the
+  /// reader has gone, as with `| head`.
   public Optional<String> failure() {
     return Optional.ofNullable(failure).filter(why -> !why.startsWith("Broken pipe"));
   }

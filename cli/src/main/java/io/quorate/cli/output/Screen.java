@@ -3,13 +3,13 @@ package io.quorate.cli.output;
 import java.io.PrintWriter;
 import java.util.List;
 
-/// Lines on a terminal that replace each other.
+/// A block of lines on a terminal, which each update overwrites in place.
 public final class Screen {
   private static final String CLEAR_LINE = "\u001b[2K";
   private static final String CLEAR_BELOW = "\u001b[J";
 
-  /// Turns line wrapping off, because a wrapped line would move the following ones. A narrow
-  /// terminal then shows only the beginning of a line.
+  /// The escape sequence that turns line wrapping off, because a wrapped line would move the
+  /// following ones. A narrow terminal then shows only the beginning of a line.
   private static final String WRAP_OFF = "\u001b[?7l";
 
   private static final String WRAP_ON = "\u001b[?7h";

@@ -28,7 +28,7 @@ public final class Table {
     rows.add(row);
   }
 
-  /// The lines, without line ends. Numbers are right-aligned.
+  /// Returns the lines of the table, without line ends. Numbers are right-aligned.
   public List<String> lines() {
     int columns = rows.getFirst().size();
     var widths = new int[columns];

@@ -9,11 +9,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/// The terminal, if the command runs on one.
+/// Detects whether the command runs on a terminal, and reads what the user types there.
 public final class Terminal {
   private Terminal() {}
 
-  @SuppressWarnings("SystemConsoleNull") // depends on the property jdk.console
+  // whether System.console() can return null depends on the property jdk.console
+  @SuppressWarnings("SystemConsoleNull")
   private static @Nullable Console console() {
     var console = System.console();
     return console != null && console.isTerminal() ? console : null;

@@ -34,17 +34,19 @@ public final class Text {
     return Base64.getEncoder().encodeToString(bytes.toByteArray());
   }
 
-  /// The text, or `base64:…` if the bytes are not UTF-8.
+  /// Returns the bytes as text, or as `base64:…` if they are not UTF-8.
   static String plain(ByteSequence bytes) {
     return utf8(bytes).orElseGet(() -> BASE64 + base64(bytes));
   }
 
-  /// Like [#plain], but with control characters escaped, so that it fits on one line.
+  /// Formats bytes like [#plain], but escapes control characters, so that the result fits on one
+  /// line.
   public static String cell(ByteSequence bytes) {
     return escaped(plain(bytes));
   }
 
-  /// The bytes that [#cell] prints like this; empty if there are none.
+  /// The inverse of [#cell]: returns the bytes that it would print as `text`, or nothing if there
+  /// are no such bytes.
   public static Optional<ByteSequence> ofCell(String text) {
     try {
       var bytes =
@@ -107,12 +109,12 @@ public final class Text {
         || (codePoint >= 0x2066 && codePoint <= 0x2069);
   }
 
-  /// Such as `1 node` or `3 nodes`.
+  /// Formats a count with its noun in the singular or plural, such as `1 node` or `3 nodes`.
   public static String counted(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 
-  /// Rounds down to one unit, as the console does.
+  /// Formats a duration in a single unit, rounded down, as the web console does.
   public static String duration(Duration time) {
     if (time.toMinutes() < 2) {
       return time.toSeconds() + " s";

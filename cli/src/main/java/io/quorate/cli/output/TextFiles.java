@@ -10,8 +10,8 @@ import java.util.UUID;
 public final class TextFiles {
   private TextFiles() {}
 
-  /// Replaces a file in one step. So it is whole also after a failure, and if two commands write it
-  /// at once. A device, a pipe, or a file in a read-only directory is written in place.
+  /// Replaces a file atomically, so that it is complete even after a failure, or if two commands
+  /// write it at once. A device, a pipe, or a file in a read-only directory is written in place.
   public static void write(Path file, String text) throws IOException {
     var target = Files.isRegularFile(file) ? file.toRealPath() : file.toAbsolutePath();
     var part = target.resolveSibling(".quorate-" + UUID.randomUUID() + ".part");

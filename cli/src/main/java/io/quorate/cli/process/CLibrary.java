@@ -4,7 +4,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 
-/// The functions of the C library.
+/// Looks up functions of the C library, so that Java code can call them.
 final class CLibrary {
   private CLibrary() {}
 

@@ -11,22 +11,25 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets the threads that serve requests go before the JVM's optimizing compiler, which is busy for
-/// the first half minute under load. The compiler still gets a tenth of a busy processor.
+/// Gives the threads that serve requests priority over the JVM's optimizing compiler, which is busy
+/// for the first half minute under load. The compiler still gets a tenth of a busy processor.
 ///
-/// `-XX:CompilerThreadPriority` would also slow the quick compiler, whose code is needed at once.
+/// The JVM's option `-XX:CompilerThreadPriority` is no alternative: it would also slow the quick
+/// compiler, whose code is needed at once.
 ///
 /// This class can only change compiler threads that already run. So the launcher makes the JVM
 /// start all of them at its start.
 public final class CompilerPriority {
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
   private static final Path THREADS = Path.of("/proc/self/task");
-  private static final int PRIO_PROCESS = 0; // on Linux, also for a single thread
+  // on Linux, this target of setpriority also works for a single thread
+  private static final int PRIO_PROCESS = 0;
   private static final int STEPS = 10;
 
   private CompilerPriority() {}
 
-  /// Has no effect on systems other than Linux.
+  /// Lowers the priority of the optimizing compiler's threads. This has no effect on systems other
+  /// than Linux.
   public static void lower() {
     if (!Files.isDirectory(THREADS)) {
       return;
@@ -34,7 +37,8 @@ public final class CompilerPriority {
     try (var threads = Files.newDirectoryStream(THREADS)) {
       var setPriority = setPriority();
       for (var thread : threads) {
-        var stat = Files.readString(thread.resolve("stat")); // ID (NAME) STATE …
+        // the file's format is: ID (NAME) STATE …
+        var stat = Files.readString(thread.resolve("stat"));
         if (stat.contains("(C2 ")) {
           int id = Integer.parseInt(thread.getFileName().toString());
           int niceness =
@@ -42,7 +46,8 @@ public final class CompilerPriority {
           int _ = (int) setPriority.invokeExact(PRIO_PROCESS, id, niceness + STEPS);
         }
       }
-    } catch (Throwable e) { // as invokeExact declares
+    } catch (Throwable e) {
+      // catches Throwable, which invokeExact declares
       LOG.debug("cannot lower the compiler's priority", e);
     }
   }

@@ -21,7 +21,7 @@ public final class FirstFailure {
     this.end = end;
   }
 
-  /// Takes the failures of the node with this name.
+  /// Returns the handler for the fatal errors of the node with this name.
   public Consumer<Throwable> of(String node) {
     return failure -> {
       if (failed.compareAndSet(false, true)) {

@@ -1,14 +1,14 @@
 package io.quorate.cli.process;
 
-/// Keeps the heap of a command close to its live data.
+/// Keeps the heap of a command from growing far beyond its live data.
 ///
 /// Some commands need a large maximum heap for rare inputs, such as an import of ZooKeeper's files.
 /// The collector would fill all of it with garbage before its first full collection, and the kernel
 /// might then kill the node or the backup that shares the memory. Unlike a node, which has the
 /// [HeapTrimmer], a command can afford frequent pauses.
 public final class HeapLimiter {
-  /// The least garbage that causes a collection. It is more than the young generation that the
-  /// launcher gives such commands.
+  /// The minimum amount of garbage that triggers a collection. It is larger than the young
+  /// generation that the launcher gives the commands which use this class.
   private static final long MIN_GARBAGE_BYTES = 48 << 20;
 
   private static final long INTERVAL_MILLIS = 50;

@@ -7,13 +7,13 @@ import java.util.Set;
 /// Keeps the heap of a node small. The collector lets the old generation grow up to the maximum
 /// heap size before it collects it, although hardly any of its objects live long.
 ///
-/// A full collection pauses the node for some 50 ms. So it comes when the node has little to do, or
-/// after much garbage. With much live data the pause is longer, so the node waits until the garbage
-/// is as large as these data.
+/// A full collection pauses the node for some 50 ms. So this class triggers one only when the node
+/// has little to do, or when much garbage has accumulated. With much live data the pause is longer,
+/// so it then waits until the garbage is as large as the live data.
 public final class HeapTrimmer {
   public static final int INTERVAL_SECONDS = 5;
 
-  /// The names that the serial and the parallel collector use.
+  /// The names of the old generation's memory pool in the serial and the parallel collector.
   private static final Set<String> OLD_GENERATIONS = Set.of("Tenured Gen", "PS Old Gen");
 
   private static final long SMALL_HEAP_BYTES = 128 << 20;
@@ -35,7 +35,7 @@ public final class HeapTrimmer {
     }
   }
 
-  /// The size after the last full collection, or 0.
+  /// Returns the used size of a memory pool after the last full collection, or 0.
   private static long live(MemoryPoolMXBean pool) {
     var collected = pool.getCollectionUsage();
     return collected == null ? 0 : collected.getUsed();

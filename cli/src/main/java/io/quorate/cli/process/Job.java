@@ -12,8 +12,8 @@ abstract class Job {
   /// The time after which a process counts as having survived SIGKILL.
   private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
 
-  /// The processes that still run. Parents come first, so that a script gets a signal before it can
-  /// begin its next step.
+  /// Returns the job's processes that still run. Parents come first, so that a script gets a signal
+  /// before it can begin its next step.
   abstract List<ProcessHandle> running();
 
   static Stream<ProcessHandle> withDescendants(ProcessHandle process) {
@@ -25,7 +25,9 @@ abstract class Job {
     running().forEach(ProcessHandle::destroy);
   }
 
-  /// @param deadline as of [System#nanoTime]
+  /// Waits until all processes of the job have ended, or the deadline has passed.
+  ///
+  /// @param deadline a time on the clock of [System#nanoTime]
   /// @return whether all processes have ended
   boolean awaitEnd(long deadline) {
     while (!running().isEmpty()) {

@@ -41,8 +41,8 @@ public final class Logging {
 
   private Logging() {}
 
-  /// Configures the log when it is first used. Commands that only call a cluster have none, because
-  /// its set-up takes a tenth of their time.
+  /// Configures the log when it is first used. Commands that only call a cluster never set up a
+  /// log, because that takes a tenth of their running time.
   public static final class AtFirstUse extends ContextAwareBase implements Configurator {
     @Override
     public ExecutionStatus configure(LoggerContext context) {
@@ -60,6 +60,8 @@ public final class Logging {
     }
   }
 
+  /// Sets up the log with a level and a format.
+  ///
   /// @param level debug, info, warn or error
   /// @param format text or json
   public static void configure(String level, String format) {
@@ -89,11 +91,14 @@ public final class Logging {
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
     root.addAppender(queue);
-    // Netty's warnings concern internals, such as a machine without a network interface.
+    // Only Netty's errors are logged, because its warnings concern internals, such as a machine
+    // without a network interface.
     context.getLogger("io.netty").setLevel(Level.ERROR);
     context.getLogger("io.quorate").setLevel(Level.toLevel(level));
   }
 
+  /// Changes the level of Quorate's loggers.
+  ///
   /// @param level debug, info, warn, error or off
   public static void setLevel(String level) {
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();

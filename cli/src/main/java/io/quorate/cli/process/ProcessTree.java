@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// A child process with all its descendants, including those whose parents have ended. A JVM can
-/// have only one at a time, because it cannot tell where an orphan came from.
+/// have only one such tree at a time, because it cannot determine which tree an orphaned process
+/// came from.
 final class ProcessTree extends Job {
 
   private static final Duration REAP_INTERVAL = Duration.ofSeconds(1);
@@ -23,7 +24,7 @@ final class ProcessTree extends Job {
     root = command.start();
   }
 
-  /// Waits for the child process alone, and returns its exit code.
+  /// Waits for the child process, but not for its descendants, and returns its exit code.
   int awaitRoot() throws InterruptedException {
     while (!root.waitFor(REAP_INTERVAL)) {
       reapOrphans();

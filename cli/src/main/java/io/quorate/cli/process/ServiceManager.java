@@ -26,7 +26,8 @@ public final class ServiceManager {
 
   private ServiceManager() {}
 
-  /// Sends a state such as `READY=1`. Does nothing unless a service manager asks for it.
+  /// Sends a state such as `READY=1` to systemd. Does nothing unless a service manager has asked
+  /// for notifications.
   public static void report(String state) {
     var socket = System.getenv(VARIABLE);
     if (socket == null || socket.isEmpty()) {
@@ -39,7 +40,8 @@ public final class ServiceManager {
     }
   }
 
-  /// A `sockaddr_un`. A name in the abstract namespace is written with `@` for its zero byte.
+  /// Encodes the name of a socket as a `sockaddr_un`. A leading `@` stands for the zero byte of a
+  /// name in the abstract namespace.
   private static byte[] address(String socket) throws IOException {
     var name = socket.getBytes(UTF_8);
     if (name[0] == '@') {

@@ -26,19 +26,24 @@ public final class ShutdownHook {
     return install(action, () -> false);
   }
 
-  /// Installs a hook for the start, when there is nothing to stop yet: a signal ends the process at
-  /// once, also with exit code 0.
+  /// Installs a hook for the time while the process starts, when there is nothing to stop yet. A
+  /// signal then ends the process at once, with exit code 0.
   public static ShutdownHook installForStart() {
     return install(() -> {});
   }
 
+  /// Installs a hook that runs the action on a signal, and then ends the process.
+  ///
   /// @param isSafe whether the important part of the action is complete; the exit code is then 0
   ///   even if the rest takes longer than five seconds
   public static ShutdownHook install(Action action, BooleanSupplier isSafe) {
     return install(() -> {}, action, isSafe);
   }
 
-  /// @param first runs before the action, and before the five seconds begin
+  /// Installs a hook that runs two actions on a signal, and then ends the process. Only the second
+  /// has a time limit.
+  ///
+  /// @param first runs before `action`, and before the limit of five seconds begins
   public static ShutdownHook install(Action first, Action action, BooleanSupplier isSafe) {
     var hook =
         new Thread(
@@ -71,7 +76,7 @@ public final class ShutdownHook {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The process is already stopping.
+      // The hook cannot be removed, because the process is already stopping.
     }
   }
 

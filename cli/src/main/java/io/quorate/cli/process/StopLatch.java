@@ -26,6 +26,8 @@ public final class StopLatch {
     return await(this::stop);
   }
 
+  /// Blocks until [#stop] or [#fail] is called, or a signal ends the process.
+  ///
   /// @param onSignal runs before a signal ends the process
   public int await(ShutdownHook.Action onSignal) throws InterruptedException {
     var hook = ShutdownHook.install(onSignal);

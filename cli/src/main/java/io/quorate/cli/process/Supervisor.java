@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a command only while a lock or leadership is held.
 ///
-/// A client that is cut off reports the loss when a tenth of the lease is left. The command gets
-/// half of that time between SIGTERM and SIGKILL. With a short lease, both come earlier, because a
-/// busy host needs time to find and kill the processes. Messages follow the signals, because stderr
-/// may block. A [Watchdog] sends the signals if this process cannot.
+/// A client that is cut off reports the loss of the lock when a tenth of the lease is left. The
+/// command gets half of that time between SIGTERM and SIGKILL. With a short lease, both signals
+/// come earlier, because a busy host needs time to find and kill the processes. Messages are
+/// printed only after the signals, because stderr may block. A [Watchdog] sends the signals if this
+/// process cannot.
 public final class Supervisor implements LockListener {
   static final Duration MAX_GRACE = Duration.ofSeconds(10);
   private static final int GRACES_PER_LEASE = 20;
 
-  /// The last signal should come this long before the lease can expire.
+  /// How long before the lease can expire the command should get SIGKILL.
   private static final Duration KILL_MARGIN = Duration.ofMillis(500);
 
   /// How long to wait for the shutdown hook if the command has ended and left processes behind.
@@ -41,12 +42,15 @@ public final class Supervisor implements LockListener {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final AtomicBoolean isKillReported = new AtomicBoolean();
 
-  /// Null before the command starts, and after it has ended by itself.
+  /// The processes of the supervised command. Null before the command starts, and after it has
+  /// ended by itself.
   private @Nullable ProcessTree tree;
 
   private volatile @Nullable WatchdogLink watchdog;
   private volatile boolean isLost;
 
+  /// Creates the supervisor for a lock or leadership with the given lease.
+  ///
   /// @param subject names the lock or leadership in messages
   public Supervisor(String subject, Duration lease, Consumer<String> messages) {
     this.subject = subject;
@@ -59,7 +63,7 @@ public final class Supervisor implements LockListener {
     headStart = Duration.ofNanos(Math.clamp(missing, 0, lease.toNanos() / 4));
   }
 
-  /// The message about a loss.
+  /// Returns the message that tells the user that the lock or leadership was lost.
   public static String lost(String subject) {
     return "quorate: %s was lost: it was taken away, or no node renewed its lease in time"
         .formatted(subject);
@@ -111,7 +115,7 @@ public final class Supervisor implements LockListener {
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(hook, "quorate-stop-command"));
     } catch (IllegalStateException e) {
-      onExit(); // the signal has already arrived
+      onExit(); // the hook cannot be added, because the signal has already arrived
     }
   }
 
@@ -154,7 +158,8 @@ public final class Supervisor implements LockListener {
     }
   }
 
-  /// Several threads may call this at once. The earliest deadline applies.
+  /// Sends SIGTERM to the command, and SIGKILL after the grace period. Several threads may call
+  /// this at once, and the earliest deadline then applies.
   private void stop(Duration grace) {
     long deadline = System.nanoTime() + grace.toNanos();
     var terminated = terminateOnce();

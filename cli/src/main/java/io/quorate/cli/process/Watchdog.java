@@ -26,6 +26,8 @@ final class Watchdog {
     this.heldUntil = heldUntil;
   }
 
+  /// Runs the watchdog process for one job.
+  ///
   /// @param arguments the environment variable that marks the job's processes, the grace period,
   ///   the first time until which the lock is held, the supervisor's process id, and the ids of the
   ///   supervisor's other children

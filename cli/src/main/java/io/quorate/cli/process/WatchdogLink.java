@@ -39,6 +39,8 @@ final class WatchdogLink {
   private final Process watchdog;
   private volatile long heldUntil;
 
+  /// Starts the watchdog process for a job that is about to run.
+  ///
   /// @param environment the environment of the job, which gets a variable that marks the job's
   ///   processes
   /// @param timeLeft for how long the lock is certainly held
@@ -91,7 +93,7 @@ final class WatchdogLink {
         LockSupport.parkNanos(intervalNanos);
       }
     } catch (IOException e) {
-      // The watchdog has ended.
+      // The write has failed because the watchdog has ended.
     }
   }
 

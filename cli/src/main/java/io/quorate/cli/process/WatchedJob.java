@@ -11,22 +11,25 @@ import java.util.stream.Stream;
 
 /// A job as the [Watchdog] sees it. If the supervisor dies, the job's processes become orphans and
 /// are no longer its descendants, so this class remembers them in advance. Processes that began
-/// after the last look are found by an environment variable that they have inherited.
+/// after the last scan are found by an environment variable that they have inherited.
 final class WatchedJob extends Job {
   private final long supervisor;
   private final Set<Long> others;
   private final String mark;
   private List<ProcessHandle> known = List.of();
 
+  /// Prepares to track the job of the supervisor with this process id.
+  ///
   /// @param others children of the supervisor that do not belong to the job
-  /// @param mark the variable, as `NAME=VALUE`
+  /// @param mark the environment variable that marks the job's processes, as `NAME=VALUE`
   WatchedJob(long supervisor, Set<Long> others, String mark) {
     this.supervisor = supervisor;
     this.others = others;
     this.mark = mark;
   }
 
-  /// Notes the processes that descend from the supervisor or from a known one.
+  /// Records the processes that descend from the supervisor, or from a process that is already
+  /// known to belong to the job.
   void remember() {
     var self = ProcessHandle.current();
     var children =
@@ -58,7 +61,7 @@ final class WatchedJob extends Job {
       var environment = Path.of("/proc", Long.toString(process.pid()), "environ");
       return Files.readString(environment, ISO_8859_1).contains(mark);
     } catch (IOException e) {
-      return false; // it has ended, or belongs to another user
+      return false; // the process has ended, or belongs to another user
     }
   }
 }

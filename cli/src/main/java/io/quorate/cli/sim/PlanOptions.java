@@ -163,7 +163,7 @@ public final class PlanOptions {
     return new Plan(number, first, nodes, profile(), length, kept(), required());
   }
 
-  /// The options that give this plan.
+  /// Returns the command-line options that reproduce a plan of the simulator.
   ///
   /// @param left the faults to keep; null for the faults of `--keep`
   public String describe(Plan plan, @Nullable List<Integer> left) {

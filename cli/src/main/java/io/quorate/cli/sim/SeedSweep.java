@@ -26,7 +26,8 @@ final class SeedSweep {
   private final AtomicLong next = new AtomicLong();
   private final AtomicReference<@Nullable Report> failed = new AtomicReference<>();
 
-  /// What has ended a run without a report, such as a lack of memory.
+  /// The exception that has ended a simulation run without a report, for example for lack of
+  /// memory.
   private final AtomicReference<@Nullable RuntimeException> broken = new AtomicReference<>();
 
   SeedSweep(LongFunction<Plan> plans, long first, long count, int threads) {
@@ -40,7 +41,9 @@ final class SeedSweep {
     return totals;
   }
 
-  /// @return the run that failed, or null
+  /// Simulates the seeds until one fails or all are done.
+  ///
+  /// @return the report of the run that failed, or null
   /// @throws IllegalStateException if a seed could not be run
   @Nullable Report run(PrintWriter display) throws InterruptedException {
     var running = new ArrayList<Thread>();

@@ -49,7 +49,7 @@ final class SimTotals {
     return (System.nanoTime() - start) / 1e9;
   }
 
-  /// The progress as a single line.
+  /// Describes the progress of all simulated runs in a single line.
   synchronized String line(long all) {
     double seconds = Math.max(seconds(), 0.001);
     return String.format(

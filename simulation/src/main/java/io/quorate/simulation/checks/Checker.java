@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// Observes all events of a world and throws a [ViolationException] if an invariant is violated.
 /// Unlike a node, it knows the whole world and the true order of events.
 public interface Checker {
-  /// Checks nothing.
+  /// A checker that checks nothing.
   Checker NONE = new Checker() {};
 
   /// The checker for the starts and steps of a group's protocol machines.
@@ -23,34 +23,36 @@ public interface Checker {
     return NONE;
   }
 
-  /// A node's protocol machine starts or restarts.
+  /// Called when a node's protocol machine starts or restarts.
   default void onStart(long node, Era era, Point decided, List<JournalRecord> records) {}
 
-  /// The true time of the next reported step. Nodes are ahead of the world during blocking flushes,
-  /// so it may be earlier than the time of the previous step.
+  /// Announces the true time of the next reported step. A node's time is ahead of the world's
+  /// during a blocking flush, so this time may be earlier than that of the previous step.
   default void onStepTime(long node, long trueTime) {}
 
-  /// A node's protocol machine has completed a step. Its effects have not been carried out yet.
+  /// Called when a node's protocol machine has completed a step, before the step's effects are
+  /// carried out.
   default void onStep(long node, List<Input> inputs, List<Emission> emissions, Status after) {}
 
-  /// A frame became durable at a node.
+  /// Called when a journal frame has become durable at a node.
   default void onDurable(long node, Bytes frame) {}
 
-  /// A node crashed. Unforced data that the disk lost are gone. Surviving frames have been reported
-  /// as durable before.
+  /// Called when a node has crashed. Data that were not forced and that the disk lost are gone. The
+  /// journal frames that survive have already been reported as durable.
   default void onCrash(long node) {}
 
-  /// A node lost its data: its disk was replaced or is damaged.
+  /// Called when a node has lost its data, because its disk was replaced or is damaged.
   default void onDataLost(long node) {}
 
-  /// A frame was put on the network.
+  /// Called when a node has put a frame on the network.
   default void onSent(long from, long to, Bytes frame) {}
 
-  /// A node has ended a turn with this replica.
+  /// Called when a node has ended a turn of its loop for its replica of `group`.
   ///
   /// @param digest hashes the replica's state; empty if the state contains a partly applied entry
   default void onTurn(long node, long trueTime, Group<?> group, Supplier<OptionalLong> digest) {}
 
-  /// The plan of a node after a turn, in a cluster that uses placement.
+  /// Reports the cluster plan that a node holds after a turn of its loop, in a cluster that uses
+  /// placement.
   default void onPlan(long node, ClusterPlan plan) {}
 }

@@ -3,11 +3,12 @@ package io.quorate.simulation.checks;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Counts important situations. Tests fail if they no longer occur.
+/// Counts how often important situations occur in a simulation. Tests fail if such a situation no
+/// longer occurs.
 public final class Coverage {
   private final Map<String, Integer> counts = new TreeMap<>();
 
-  /// It has happened.
+  /// Counts one occurrence of the named situation.
   public void record(String what) {
     counts.merge(what, 1, Integer::sum);
   }

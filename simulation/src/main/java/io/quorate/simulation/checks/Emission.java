@@ -11,7 +11,7 @@ import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import java.util.List;
 
-/// An effect of a protocol machine as a value, for checks.
+/// An effect of a protocol machine, represented as a value so that checks can inspect it.
 public sealed interface Emission {
   record Journaled(JournalRecord record) implements Emission {}
 
@@ -33,7 +33,7 @@ public sealed interface Emission {
 
   record Reported(ElectionEvent event) implements Emission {}
 
-  /// Whether it journals or decides a stop-sign.
+  /// Whether this effect journals or decides a stop-sign.
   default boolean hasStopSign() {
     List<Entry> entries =
         switch (this) {

@@ -8,7 +8,7 @@ import java.util.List;
 
 /// Decodes journal frames independently of the journal's own code, for the checks.
 public final class JournalFrames {
-  // The types of a replica's items.
+  // These constants are the types of the items that a replica writes into journal frames.
   public static final int RECORD = 1;
   public static final int FETCHED = 3;
   public static final int ERA_START = 4;
@@ -30,7 +30,7 @@ public final class JournalFrames {
   /// The position of a complete frame in its segment, in bytes.
   public record Place(int offset, int length) {}
 
-  /// The contiguous complete frames from the start of a segment.
+  /// Locates the complete frames in a journal segment, from its start up to the first gap.
   public static List<Place> of(long segment, Bytes content) {
     var places = new ArrayList<Place>();
     try {
@@ -51,7 +51,7 @@ public final class JournalFrames {
     return places;
   }
 
-  /// Size of header and body.
+  /// Returns the size of a journal frame in bytes, including its header.
   public static int length(Bytes frame) {
     try {
       return HEAD + new WireReader(frame.from(4)).u32();

@@ -14,18 +14,21 @@ public final class PeerFrames {
   private static final int BARRIER_REQUEST = 3;
   private static final int CALL_LAYER = 4;
 
-  /// Receives the messages of a frame that the checks know.
+  /// Receives the messages in a frame, decoded as far as the checks need them.
   public interface Visitor {
-    /// @param era the number of the era whose machine sent it
+    /// Receives a message of a consensus protocol.
+    ///
+    /// @param era the number of the era whose protocol machine sent the message
     void onProtocolMessage(int group, long era, ReplicaId to, Bytes message)
         throws MalformedException;
 
     void onBarrierRequest(int group, long number);
 
-    /// A segment of a call between the nodes.
+    /// Called for each segment of a call between the nodes.
     default void onCallSegment() {}
 
-    /// Any other message of a group.
+    /// Called for each message of a group that is neither a protocol message nor a request for a
+    /// read index.
     ///
     /// @param isOfReplica whether it is a `ReplicaMessage`; otherwise a `GroupMessage`
     /// @param kind the first byte of its encoding
@@ -34,6 +37,8 @@ public final class PeerFrames {
 
   private PeerFrames() {}
 
+  /// Passes each message in a frame to the visitor.
+  ///
   /// @param to the id of the receiving node
   public static void forEach(long to, Bytes frame, Visitor visitor) {
     try {

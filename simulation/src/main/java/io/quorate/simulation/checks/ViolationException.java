@@ -3,7 +3,8 @@ package io.quorate.simulation.checks;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// An invariant was violated. Names its id in `docs/internals/testing.md`.
+/// Thrown when an invariant is violated. It names the invariant by its id in
+/// `docs/internals/testing.md`.
 public final class ViolationException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -18,7 +19,7 @@ public final class ViolationException extends RuntimeException {
     return invariant;
   }
 
-  /// The same violation with the place where it happened.
+  /// Returns a copy of this violation whose message also says where it happened.
   public ViolationException within(String place) {
     var what = String.valueOf(getMessage()).substring(invariant.length() + 2);
     var located = new ViolationException(invariant, "in %s, %s".formatted(place, what));

@@ -36,7 +36,9 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
   private final SendChecks<F> sends;
   private final Reads<F> reads;
 
-  /// @param folds creates the state without records
+  /// Creates the checker for one era of a protocol.
+  ///
+  /// @param folds creates the state of a member that has no records
   protected ConsensusChecker(Protocol protocol, Names names, Supplier<F> folds) {
     this.members = new Members<>(folds, names);
     this.leaderships = new Leaderships<>(members, names);
@@ -45,7 +47,7 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
     this.decisions = new Decisions<>(members, reads, coverage);
   }
 
-  /// Follows this era, before any of its machines has started.
+  /// Begins to check an era. This is called before any of the era's protocol machines has started.
   ///
   /// @param lost the nodes whose data are lost already
   public final void begin(Era era, Set<Long> lost) {
@@ -74,7 +76,7 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
     return members.all().stream().mapToLong(this::term).max().orElse(0);
   }
 
-  // Events for the checks of a protocol
+  // The checker of a specific protocol overrides the methods below to observe events.
 
   /// The term of a member according to its records.
   protected abstract long term(Member<F> member);
@@ -82,49 +84,51 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
   /// Whether no later message may be sent before this record is durable.
   protected abstract boolean blocksSends(JournalRecord record);
 
-  /// A protocol machine starts with this decided prefix.
+  /// Called when a member's protocol machine starts with this decided prefix.
   protected void onStart(Member<F> member, Point decided) {}
 
-  /// A step has begun.
+  /// Called for each input of a step, before the step's effects are reported.
   protected void onInput(Member<F> member, Input input) {}
 
-  /// The next input of the machine is a catch-up.
+  /// Called when the next input of a member's protocol machine is a catch-up to `point`.
   protected void onCatchUp(Member<F> member, Point point) {}
 
-  /// All inputs of a step have been reported. Its effects follow.
+  /// Called after all inputs of a step have been reported, and before its effects are.
   protected void onEmissions(Member<F> member, List<Input> inputs, List<Emission> emissions) {}
 
-  /// A record was journaled. Called before it is added to the member's state.
+  /// Called when a member journals a record, before the record is added to the member's state.
   protected abstract void onJournal(Member<F> member, JournalRecord record);
 
-  /// A message is about to be sent. The member's records must support each vote, acknowledgement
-  /// and term in it (C8).
+  /// Called before a member sends a message. The member's records must support each vote,
+  /// acknowledgement and term in the message (C8).
   protected abstract void onSend(Member<F> member, ReplicaId to, Message message);
 
-  /// The next entries are decided at this member.
+  /// Called when a member has decided the next entries of its log.
   protected void onDecided(Member<F> member, List<Entry> entries) {}
 
-  /// A member leads a new term.
+  /// Called when a member becomes the leader of a new term.
   protected void onLeading(Member<F> member, long term) {}
 
-  /// @param atOnce whether in the step in which the read arrived
+  /// Called when a member's protocol machine reports that a read is ready.
+  ///
+  /// @param atOnce whether that happens in the same step in which the read arrived
   protected void onReadReady(Member<F> member, ReadId id, boolean atOnce) {}
 
   protected void onReadLost(Member<F> member, ReadId id) {}
 
-  /// A step is over.
+  /// Called at the end of a step, after its inputs and effects have been reported.
   protected void onStep(
       Member<F> member, List<Input> inputs, List<Emission> emissions, Status after) {}
 
-  /// A record became durable and was added to the member's durable state.
+  /// Called when a record has become durable and has been added to the member's durable state.
   protected void onDurable(Member<F> member, JournalRecord record) {}
 
-  /// A message of a protocol machine was sent.
+  /// Called when a message of a member's protocol machine has been sent.
   protected void onSent(Member<F> member, ReplicaId to, Message message) {}
 
   protected void onCrash(Member<F> member) {}
 
-  // Steps
+  // The methods below observe the starts and steps of protocol machines.
 
   public final void onStart(long node, Era era, Point decided, List<JournalRecord> records) {
     members.enter(era);
@@ -186,7 +190,8 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
     onStep(member, inputs, emissions, after);
   }
 
-  /// Marks a member as not leading. Its status shows this only at the end of the step.
+  /// Marks a member as no longer leading in the middle of a step. The member's own status shows
+  /// that only at the end of the step.
   protected final void setNotLeading(Member<F> member) {
     member.leads = false;
   }
@@ -235,9 +240,9 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
     }
   }
 
-  // Disks
+  // The methods below observe what happens to the members' disks.
 
-  /// A journal item of this group and era became durable.
+  /// Called when a journal item of this group and era has become durable.
   public final void onDurableItem(long node, int type, Bytes content) throws MalformedException {
     var member = members.of(node);
     switch (type) {
@@ -280,21 +285,21 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
     member.isLost |= member.hasBegun;
   }
 
-  // The network
+  // The methods below observe the network.
 
-  /// A node has asked the leader for a read index.
+  /// Called when a node has asked the leader for a read index.
   public final void onBarrierRequest(long from, long barrier) {
     reads.onBarrierRequest(members.of(from), barrier);
   }
 
-  /// A message of a machine of this group and era was put on the network.
+  /// Called when a protocol message of this group and era has been put on the network.
   public final void onMessageSent(long from, ReplicaId to, Bytes message)
       throws MalformedException {
     var member = members.of(from);
     onSent(member, to, sends.onSent(member, to, message));
   }
 
-  // State
+  // The method below observes the applied state of the replicas.
 
   public final void onApplied(long node, long index, long digest) {
     decisions.onApplied(members.of(node), index, digest);

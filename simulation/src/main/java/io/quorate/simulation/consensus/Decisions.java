@@ -24,7 +24,7 @@ import java.util.TreeSet;
 ///
 /// @param <F> the state that follows from a member's records
 public final class Decisions<F extends Fold<F>> {
-  /// The term of the member that first decided an entry, and the entry.
+  /// A decided entry, together with the term of the member that first decided it.
   public record Decision(long term, Fold.Held entry) {}
 
   private static final class Applied {
@@ -57,7 +57,7 @@ public final class Decisions<F extends Fold<F>> {
     return decisions.isEmpty() ? 0 : decisions.lastKey();
   }
 
-  /// C12: a member starts at a decided entry.
+  /// Checks that a member starts at a decided entry (C12).
   void onStart(Member<F> member, Point at) {
     var decision = decisions.get(at.index());
     check(
@@ -75,6 +75,8 @@ public final class Decisions<F extends Fold<F>> {
     member.decided = Math.max(member.decided, point.index());
   }
 
+  /// Checks the entries that a member has just decided.
+  ///
   /// @param term the member's current term
   void onDecided(Member<F> member, List<Entry> entries, long term) {
     if (!members.isVoter(member)) {
@@ -120,8 +122,8 @@ public final class Decisions<F extends Fold<F>> {
     return Collections.unmodifiableSortedMap(decisions.tailMap(index, false));
   }
 
-  /// C4: after a member changed its entries from an index on, every quorum that can elect a leader
-  /// still holds all decided entries.
+  /// Checks that every quorum that can elect a leader still holds all decided entries (C4). This is
+  /// called after a member has changed its entries from index `from` on.
   public void checkRecoverable(long from) {
     decisions
         .tailMap(from, true)
@@ -141,7 +143,7 @@ public final class Decisions<F extends Fold<F>> {
         });
   }
 
-  /// C11: an image never replaces a newer state.
+  /// Checks that an image that a member installs does not replace a newer state (C11).
   void onInstall(Member<F> member, Point at) {
     check(
         at.index() >= member.durable.decidedPoint().index(),

@@ -19,10 +19,10 @@ public abstract class Fold<F extends Fold<F>> {
     }
   }
 
-  /// The replica holds all entries up to here as decided, regardless of the records.
+  /// The point up to which the replica holds all entries as decided, regardless of its records.
   private Point decidedPoint = Point.ORIGIN;
 
-  /// FNV-1a over the payload's bytes.
+  /// Returns the FNV-1a hash of the payload's bytes.
   public static long hash(Payload payload) {
     var bytes = Payload.CODEC.encode(payload);
     long hash = 0xcbf29ce484222325L;
@@ -42,16 +42,17 @@ public abstract class Fold<F extends Fold<F>> {
     }
   }
 
-  /// The era begins, before any record.
+  /// Initializes the state at the beginning of an era, before any record is applied.
   public void begin(Era era) {}
 
-  /// The machine journals a record.
+  /// Updates the state with a record that the protocol machine journals.
   public abstract void apply(JournalRecord record);
 
-  /// The replica fetched decided entries from a peer. They override the records.
+  /// Updates the state with decided entries that the replica has fetched from a peer. They override
+  /// the records.
   public abstract void learn(List<Entry> entries);
 
-  /// The machine learns that all entries up to a point are decided.
+  /// Updates the state when the protocol machine learns that all entries up to a point are decided.
   public abstract void catchUp(Point point);
 
   /// Whether this state holds a decided entry.

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The leader of each term. There must be at most one, and it must be a voter.
+/// Tracks the leader of each term, and checks that a term has at most one leader, and that the
+/// leader is a voter.
 ///
 /// @param <F> the state that follows from a member's records
 public final class Leaderships<F extends Fold<F>> {
@@ -29,7 +30,7 @@ public final class Leaderships<F extends Fold<F>> {
     return leaderOf.get(term);
   }
 
-  /// A member leads a term.
+  /// Records and checks that a member leads a term.
   ///
   /// @return whether the term had no leader before
   boolean onLeading(Member<F> member, long term) {

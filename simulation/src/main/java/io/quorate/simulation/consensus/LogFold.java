@@ -5,7 +5,7 @@ import io.quorate.consensus.Point;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The fold of a protocol whose log has no gaps: Raft or Zab.
+/// The [Fold] of a protocol whose log has no gaps, which is Raft or Zab.
 ///
 /// @param <F> the subclass
 public abstract class LogFold<F extends LogFold<F>> extends Fold<F> {
@@ -26,7 +26,8 @@ public abstract class LogFold<F extends LogFold<F>> extends Fold<F> {
     }
   }
 
-  /// Entries after the point remain only if the log contains exactly this entry.
+  /// Marks the log as decided up to `point`. Later entries remain only if the log contains exactly
+  /// the entry at that point.
   @Override
   public void catchUp(Point point) {
     if (point.index() <= decidedPoint().index()) {

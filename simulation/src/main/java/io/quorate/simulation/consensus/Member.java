@@ -2,27 +2,28 @@ package io.quorate.simulation.consensus;
 
 /// A member over all its restarts, as the checks see it.
 ///
-/// @param <F> the state that follows from its records
+/// @param <F> the state that follows from the member's records
 public final class Member<F extends Fold<F>> {
   final long node;
 
-  /// The true time of its latest step.
+  /// The true time of the member's latest step.
   long time;
 
-  /// The states that follow from all of its records and from the durable ones.
+  /// The state that follows from all of the member's records. The next field holds the state that
+  /// follows from the durable records alone.
   F memory;
 
   final F durable;
 
-  /// The highest index that it has reported as decided.
+  /// The highest index that the member has reported as decided.
   long decided;
 
-  /// Whether it considers itself the leader.
+  /// Whether the member considers itself the leader.
   boolean leads;
 
   boolean hasBegun;
 
-  /// Whether its data are permanently lost.
+  /// Whether the member's data are permanently lost.
   boolean isLost;
 
   Member(long node, F nothing) {

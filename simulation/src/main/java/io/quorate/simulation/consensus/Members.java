@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// All members and their era.
+/// The members of one era, as the consensus checks see them.
 ///
 /// @param <F> the state that follows from a member's records
 public final class Members<F extends Fold<F>> {
@@ -23,13 +23,16 @@ public final class Members<F extends Fold<F>> {
   private final Names names;
   private @Nullable Era era;
 
-  /// @param folds creates the state without records
+  /// Starts with no members and no era.
+  ///
+  /// @param folds creates the state of a member that has no records
   Members(Supplier<F> folds, Names names) {
     this.folds = folds;
     this.names = names;
   }
 
-  /// A machine starts in an era.
+  /// Notes the era in which a protocol machine starts, and checks that it is the same era for all
+  /// members.
   void enter(Era now) {
     check(era == null || era.equals(now), names.membership(), "%s became %s", era, now);
     if (era == null) {
@@ -61,8 +64,8 @@ public final class Members<F extends Fold<F>> {
     }
   }
 
-  /// Whether only the election gives a term a single leader. A Paxos ballot has one proposer by
-  /// construction.
+  /// Whether the era's protocol relies on elections to give a term a single leader. Multi-Paxos
+  /// does not, because a ballot has one proposer by construction.
   private static boolean hasElectedTerms(Era era) {
     return !era.protocol().equals(MultiPaxos.PROTOCOL.name());
   }

@@ -1,7 +1,7 @@
 package io.quorate.simulation.consensus;
 
-/// The ids of shared invariants that differ between protocols, as `docs/internals/testing.md` lists
-/// them.
+/// The ids under which a protocol reports the invariants that all protocols share but number
+/// differently. `docs/internals/testing.md` lists them.
 ///
 /// @param oneLeader a term has at most one leader
 /// @param membership the members are the members of the era, and only voters lead

@@ -18,7 +18,8 @@ import java.util.TreeMap;
 /// @param <F> the state that follows from a member's records
 public final class Reads<F extends Fold<F>> {
   private static final class Reader {
-    /// The open reads with the highest decided index at their start.
+    /// The reads that are not answered yet, each with the highest index that was decided when it
+    /// began.
     final Map<ReadId, Long> open = new LinkedHashMap<>();
 
     /// The true time and the index of the latest read answered under a lease.
@@ -26,7 +27,8 @@ public final class Reads<F extends Fold<F>> {
 
     long leaseReadIndex;
 
-    /// The highest barrier number sent to a leader, over all restarts.
+    /// The highest number of a read barrier that the node has sent to a leader, over all its
+    /// restarts.
     long lastBarrier;
   }
 
@@ -35,7 +37,7 @@ public final class Reads<F extends Fold<F>> {
   private final Coverage coverage;
   private final Map<Long, Reader> readers = new TreeMap<>();
 
-  /// The highest decided index by true time.
+  /// Maps each true time of a decision to the highest index that was decided by then.
   private final TreeMap<Long, Long> decidedBy = new TreeMap<>();
 
   Reads(Members<F> members, Names names, Coverage coverage) {
@@ -60,7 +62,7 @@ public final class Reads<F extends Fold<F>> {
     }
   }
 
-  /// C7: a read returns at least the index that was decided when it started.
+  /// Checks that a read gets at least the index that was decided when it started (C7).
   void onReadReady(Member<F> member, ReadId id, long index) {
     var decided = of(member).open.remove(id);
     check(decided != null, names.reads(), "an answer to the unknown read %s", id);
@@ -78,9 +80,9 @@ public final class Reads<F extends Fold<F>> {
     coverage.record("read lost");
   }
 
-  /// R12: a leader that answers a read in the step in which it arrived relies on its lease. No
-  /// other node may have decided a higher index by the true time of that step. Steps of other nodes
-  /// may be reported later: see [#onDecided].
+  /// Checks the reads that a leader answers by its lease, which are those answered in the step in
+  /// which they arrived (R12). No other node may have decided a higher index by the true time of
+  /// that step. Steps of other nodes may be reported later: see [#onDecided].
   void checkLeaseReads(Member<F> member, List<Input> inputs, List<Emission> emissions) {
     if (!members.hasLeases()) {
       return;
@@ -104,9 +106,9 @@ public final class Reads<F extends Fold<F>> {
     }
   }
 
-  /// An entry was decided for the first time. No other node may have answered a read by its lease
-  /// after that time without this entry (R12). This checks the reads that were reported before the
-  /// decision.
+  /// Called when an entry is decided for the first time. An entry was decided for the first time.
+  /// No other node may have answered a read by its lease after that time without this entry (R12).
+  /// This checks the reads that were reported before the decision.
   void onDecided(Member<F> decider, long index) {
     decidedBy.put(decider.time, index);
     decidedBy.tailMap(decider.time, false).replaceAll((time, upTo) -> index);
@@ -122,8 +124,8 @@ public final class Reads<F extends Fold<F>> {
             index));
   }
 
-  /// R11: barrier numbers are never reused, because the leader may still answer a request from
-  /// before a restart.
+  /// Checks that a node never reuses the number of a read barrier (R11), because the leader may
+  /// still answer a request from before a restart.
   void onBarrierRequest(Member<F> member, long number) {
     var reader = of(member);
     check(

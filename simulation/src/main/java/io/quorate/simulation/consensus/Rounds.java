@@ -16,10 +16,10 @@ import java.util.TreeMap;
 /// @param <F> the state that follows from a member's records
 public abstract class Rounds<F extends Fold<F>> {
   private static final class Leader {
-    /// The first round that may confirm each open read.
+    /// For each unanswered read, the first round of leadership confirmation that may confirm it.
     final Map<ReadId, Long> open = new LinkedHashMap<>();
 
-    /// The latest round that it started.
+    /// The latest round of leadership confirmation that this leader has started.
     long requested;
 
     final Map<ReplicaId, Long> answered = new TreeMap<>();
@@ -34,10 +34,12 @@ public abstract class Rounds<F extends Fold<F>> {
     this.names = names;
   }
 
-  /// The round that a leader's message starts, or 0.
+  /// Returns the number of the confirmation round that a leader's message starts, or 0 if it starts
+  /// none.
   protected abstract long requestedRound(Message message);
 
-  /// The round in the member's current term that a message answers, or 0.
+  /// Returns the number of the confirmation round in the member's current term that a message
+  /// answers, or 0 if it answers none.
   protected abstract long answeredRound(Member<F> member, Message message);
 
   private Leader of(Member<F> member) {
@@ -58,7 +60,7 @@ public abstract class Rounds<F extends Fold<F>> {
     leader.requested = Math.max(leader.requested, requestedRound(message));
   }
 
-  /// A leader answers a read.
+  /// Checks that a quorum has confirmed the leadership before a leader answers a read.
   ///
   /// @param atOnce whether the read arrived in the same step. With leases, it then needs no round,
   ///   and [Reads] checks instead that the lease was safe (R12)
@@ -81,12 +83,12 @@ public abstract class Rounds<F extends Fold<F>> {
         leader.answered);
   }
 
-  /// A leader gives up a read.
+  /// Forgets a read that the leader has given up.
   public final void onReadLost(Member<F> member, ReadId id) {
     of(member).open.remove(id);
   }
 
-  /// Forgets all rounds of a member that does not lead.
+  /// Forgets all confirmation rounds of a member that does not lead.
   public final void reset(Member<F> member) {
     var leader = of(member);
     leader.open.clear();

@@ -13,19 +13,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// C8: a message is sent only after all records journaled before it are durable. Each protocol
-/// checks the content of its messages against those records.
+/// Checks that a message is sent only after all records journaled before it are durable (C8). Each
+/// protocol's checker compares the content of its messages with those records.
 ///
 /// @param <F> the state that follows from a member's records
 final class SendChecks<F extends Fold<F>> {
-  /// A message whose machine has asked to send it.
+  /// A message that a protocol machine has asked to send, with its receiver.
   private record Due(ReplicaId to, Bytes message) {}
 
   private static final class Outbox {
     /// Records that are not durable yet.
     final ArrayDeque<JournalRecord> underWay = new ArrayDeque<>();
 
-    /// Number of journaled records.
+    /// The number of records that the member has journaled.
     long records;
 
     long hardRecords;
@@ -46,6 +46,8 @@ final class SendChecks<F extends Fold<F>> {
     return outboxes.computeIfAbsent(member.node, node -> new Outbox());
   }
 
+  /// Notes that a member has journaled a record, which is not durable yet.
+  ///
   /// @param holdsSends whether later notices must wait until the record is durable
   void onJournal(Member<F> member, JournalRecord record, boolean holdsSends) {
     var ofMember = of(member);
@@ -56,16 +58,17 @@ final class SendChecks<F extends Fold<F>> {
     }
   }
 
-  /// The next record became durable.
+  /// Notes that the member's oldest pending record has become durable, and returns that record.
   JournalRecord onDurable(Member<F> member) {
     var ofMember = of(member);
     ofMember.durableRecords++;
     return ofMember.underWay.removeFirst();
   }
 
-  /// A machine asks to send a message after all records journaled so far.
+  /// Notes that a protocol machine has asked to send a message, which must wait for the records
+  /// journaled so far.
   ///
-  /// @param overtakesEntries whether it may be sent before journaled entries are durable
+  /// @param overtakesEntries whether the message may be sent before journaled entries are durable
   void onSend(Member<F> member, ReplicaId to, Message message, boolean overtakesEntries) {
     if (to.node() != member.node) {
       var ofMember = of(member);
@@ -76,7 +79,8 @@ final class SendChecks<F extends Fold<F>> {
     }
   }
 
-  /// A message was sent. The records before it must be durable.
+  /// Checks that the records journaled before a sent message are durable, and returns the decoded
+  /// message.
   Message onSent(Member<F> member, ReplicaId to, Bytes bytes) throws MalformedException {
     var ofMember = of(member);
     var key = new Due(to, bytes);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /// One era of a group, with the checks of its protocol.
 final class CheckedEra {
-  /// One run of a node.
+  /// One run of a node's process, from a start to the next crash or stop.
   private record Life(long node, int number) {}
 
   final Era era;
@@ -26,7 +26,7 @@ final class CheckedEra {
   /// The eras that stop-signs in any member's records have named. Each may still be decided.
   final Set<Era> proposed = new LinkedHashSet<>();
 
-  /// The decided entries up to the first stop-sign, from the base on.
+  /// The decided entries of this era, from its base index up to its first stop-sign.
   private final List<Fold.Held> entries = new ArrayList<>();
 
   private final Map<Long, Life> leaders = new TreeMap<>();
@@ -37,7 +37,8 @@ final class CheckedEra {
     this.checker = checker;
   }
 
-  /// The index of the last decided entry that is not void.
+  /// Returns the index of the era's last decided entry, not counting the void entries behind its
+  /// stop-sign.
   long last() {
     return era.base() + entries.size();
   }
@@ -62,13 +63,14 @@ final class CheckedEra {
     return ids.stream().anyMatch(id -> id.node() == node);
   }
 
-  /// The next entry is decided.
+  /// Appends the era's next decided entry.
   void add(Entry entry) {
     entries.add(Fold.Held.of(entry));
     hasEnded = entry.payload() instanceof Payload.StopSign;
   }
 
-  /// E6: a term is led by one run of one node. The first term has no election that ensures it.
+  /// Checks that a term is led by only one run of one node, so not again after a restart (E6). An
+  /// era's first term has no election that would ensure this.
   void onLeading(long node, int life, long term) {
     var now = new Life(node, life);
     var before = leaders.putIfAbsent(term, now);

@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks all groups of a cluster through all their eras, and what holds between the groups when
-/// nodes join and leave.
+/// Checks all groups of a cluster through all their eras, and the invariants that span several
+/// groups when nodes join and leave.
 public final class ClusterChecker implements Checker {
   /// A term and the era that it belongs to.
   public record Term(long era, long number) {}
@@ -46,16 +46,16 @@ public final class ClusterChecker implements Checker {
 
   private final Set<Long> removed = new TreeSet<>();
 
-  /// The latest plan of each node, with placement.
+  /// The latest cluster plan that each node holds, in a cluster that uses placement.
   private final Map<Long, ClusterPlan> plans = new TreeMap<>();
 
   /// The nodes whose replicas may leave their groups for lack of space.
   private LongPredicate mayRejoin = _ -> false;
 
-  /// Whether a node may count as dead by now.
+  /// Returns whether the cluster may consider any node dead by now.
   private BooleanSupplier mayAnyBeDead = () -> true;
 
-  /// Groups from this number on may be deleted.
+  /// The lowest number of a group that may be deleted.
   private int firstDeletable = Integer.MAX_VALUE;
 
   @Override
@@ -86,9 +86,10 @@ public final class ClusterChecker implements Checker {
         .toList();
   }
 
-  // What the operator does
+  // The methods below tell the checker what the operator does.
 
-  /// A command to delete a group with this number or a higher one may take effect from now on.
+  /// Tells the checker that, from now on, a command may delete groups with this number or a higher
+  /// one.
   public void allowDeletions(int from) {
     firstDeletable = from;
   }
@@ -97,12 +98,13 @@ public final class ClusterChecker implements Checker {
     mayAnyBeDead = isPossible;
   }
 
-  /// The replicas on these nodes may leave their groups for lack of space, except for `default`.
+  /// Tells the checker that only the replicas on these nodes may leave their groups for lack of
+  /// space. That never applies to the group `default`.
   public void expectRejoinsOnlyOf(LongPredicate nodes) {
     mayRejoin = nodes;
   }
 
-  /// A command to remove a node may take effect from now on.
+  /// Tells the checker that a command to remove this node may take effect from now on.
   public void allowRemoval(long node) {
     released.add(node);
   }
@@ -112,15 +114,15 @@ public final class ClusterChecker implements Checker {
     return released.contains(node);
   }
 
-  /// The cluster has reported a node as removed, so its disk may be wiped. The node must not be a
-  /// voter of any group (N1). An era that was proposed earlier may still add it as a learner, which
-  /// does no harm, because nothing waits for a learner.
+  /// Called when the cluster has reported a node as removed, so that its disk may be wiped. The
+  /// node must not be a voter of any group (N1). An era that was proposed earlier may still add it
+  /// as a learner, which does no harm, because nothing waits for a learner.
   public void onRemoved(long node) {
     removed.add(node);
     lasting().forEach(group -> checkUnneeded(group, node, Era::voters, "N1", "is removed"));
   }
 
-  // Events of the world
+  // The methods below receive the events of the simulated world.
 
   @Override
   public void onDurable(long node, Bytes frame) {
@@ -178,7 +180,8 @@ public final class ClusterChecker implements Checker {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // a store replaces its plan with each change
+  // identity is enough, because a store replaces its plan with each change
+  @SuppressWarnings("ReferenceEquality")
   public void onPlan(long node, ClusterPlan plan) {
     if (plans.put(node, plan) != plan) {
       plan.groups()
@@ -187,9 +190,9 @@ public final class ClusterChecker implements Checker {
     }
   }
 
-  // Events of the groups
+  // The methods below receive the events that the checkers of the groups report.
 
-  /// A group has begun, or has decided a stop-sign.
+  /// Checks a group's new era, when the group has begun or has decided a stop-sign.
   void onEra(GroupChecker group, @Nullable Era before, Era era) {
     for (var voter : era.voters()) {
       check(
@@ -221,7 +224,8 @@ public final class ClusterChecker implements Checker {
     }
   }
 
-  /// N3: a new voter was a learner, and only a command or the placer takes a vote away.
+  /// Checks that each new voter was a learner before, and that only a command or the placer takes a
+  /// vote away (N3).
   private void checkSuccession(GroupChecker checked, Era before, Era era) {
     int group = checked.number();
     for (var voter : era.voters()) {
@@ -283,13 +287,14 @@ public final class ClusterChecker implements Checker {
     }
   }
 
-  /// N2: a member's replica is not deleted.
+  /// Checks that a node deletes its replica only when that replica is no longer a member (N2).
   ///
   /// @param addedIn the era that added the replica; 0 if that is not known
   void onDeleted(GroupChecker group, long node, long addedIn) {
     coverage.record("replica deleted");
     if (group.number() < firstDeletable) {
-      // The node may be a member again, with a later replica.
+      // Only the deleted replica counts, because the node may be a member again with a later
+      // replica.
       Function<Era, List<ReplicaId>> needed =
           era -> era.members().stream().filter(id -> addedIn == 0 || id.era() <= addedIn).toList();
       checkUnneeded(group, node, needed, "N2", "deletes its replica");
@@ -326,10 +331,11 @@ public final class ClusterChecker implements Checker {
         group.number());
   }
 
-  // What is known
+  // The methods below return what the checker knows about the cluster.
 
-  /// The eras that need a quorum now or may need one: the newest of each group, those that
-  /// stop-signs propose, and the one before the newest until that has decided an entry.
+  /// Returns the eras that need a quorum now or may need one. These are the newest era of each
+  /// group, the eras that stop-signs propose, and the era before the newest, until the newest has
+  /// decided an entry.
   public List<Era> neededEras() {
     var needed = new ArrayList<Era>();
     for (var group : groups.values()) {

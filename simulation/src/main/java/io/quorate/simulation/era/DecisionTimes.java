@@ -7,25 +7,29 @@ import io.quorate.node.Group;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Knows the true time at which the first replica learnt each decision of a group, and checks what
-/// local reads rely on.
+/// Records the true time at which the first replica learnt each decision of a group, and checks the
+/// invariants that local reads rely on.
 
 final class DecisionTimes {
+  /// The true time at which an entry was first decided.
+  ///
   /// @param safeUntil no replica may apply the entry before this time
   private record Decision(long at, long safeUntil) {}
 
   private final int group;
 
-  /// By index, from 1.
+  /// The first decision of each entry, in the order of the log, beginning with index 1.
   private final List<Decision> decisions = new ArrayList<>();
 
   DecisionTimes(int group) {
     this.group = group;
   }
 
-  /// A later report may have an earlier time, because a busy host is ahead of the world.
+  /// Records that a replica has decided an entry, and keeps the earliest time. A later report may
+  /// have an earlier time, because a busy host's time is ahead of the world's.
   void onDecided(long index, Era era, long trueTime) {
-    // A clock may be 1 % fast, and rounds its readings.
+    // The required delay is slightly shortened, because a clock may be 1 % fast, and rounds its
+    // readings.
     long leastDelay = era.options().applyDelayNanos() * 100 / 101 - 1_000;
     var decision =
         new Decision(
@@ -41,7 +45,8 @@ final class DecisionTimes {
     return decisions.get((int) index - 1);
   }
 
-  /// LR2: nobody applies an entry until the delay of its era has passed since its first decision.
+  /// Checks that no replica applies an entry until the era's delay for local reads has passed since
+  /// the entry was first decided (LR2).
   void checkDelay(long node, long appliedBefore, long applied, long trueTime) {
     for (long index = appliedBefore + 1; index <= applied; index++) {
       check(
@@ -55,8 +60,9 @@ final class DecisionTimes {
     }
   }
 
-  /// LR1: a barrier covers each entry that any replica knew as decided when it began. LR3: a
-  /// replica is ready for local reads only while nobody may apply an entry that it lacks.
+  /// Checks that a read barrier covers each entry that any replica knew as decided when the barrier
+  /// began (LR1). Also checks that a replica is ready for local reads only while no replica may
+  /// apply an entry that this one lacks (LR3).
   void checkBarrier(long node, Group<?> reader, long trueTime) {
     long next = reader.replica().applied() + 1;
     if (next > decisions.size() || reader.isStopped() || reader.barrierAgeNanos().isEmpty()) {

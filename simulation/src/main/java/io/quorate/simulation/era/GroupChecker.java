@@ -39,32 +39,33 @@ final class GroupChecker implements Checker {
   private static final class Holder {
     int life;
 
-    /// The era of its protocol machine; null if it has had none since its start.
+    /// The era of the replica's protocol machine; null if it has had no machine since the node's
+    /// start.
     @Nullable CheckedEra era;
 
-    /// The latest era whose end it has learnt since its start.
+    /// The latest era whose end the replica has learnt since the node's start.
     long ended;
 
-    /// The latest era that it has entered durably.
+    /// The latest era that the replica has entered durably.
     long durableEra;
 
-    /// Its durable data are known to hold all entries up to this index.
+    /// The index up to which the replica's durable data are known to hold all entries.
     long durablePast;
 
     long applied;
 
-    /// The index at which its state was last compared with the states of others.
+    /// The index at which the replica's state was last compared with the states of other replicas.
     long compared;
 
     long term;
 
-    /// The true time of its latest step.
+    /// The true time of the replica's latest step.
     long stepTime;
 
-    /// The era that added its latest replica; 0 before its first turn.
+    /// The era that added the node's latest replica; 0 before that replica's first turn.
     long addedIn;
 
-    /// The same for the latest replica that it has deleted; 0 if there is none.
+    /// The era that added the latest replica that the node has deleted; 0 if it has deleted none.
     long deletedUpTo;
 
     /// Forgets the deleted replica. A new replica on this node must have been added by a later era,
@@ -78,7 +79,8 @@ final class GroupChecker implements Checker {
     }
   }
 
-  /// Hashing reads the whole state, so all nodes do it only at multiples of this index.
+  /// The interval of log indexes at which the states of the replicas are compared. Hashing reads
+  /// the whole state, so all nodes hash only at multiples of this number.
   private static final int COMPARE_EVERY = 16;
 
   private final int number;
@@ -88,7 +90,7 @@ final class GroupChecker implements Checker {
   private final List<CheckedEra> eras = new ArrayList<>();
   private final Map<Long, Holder> holders = new TreeMap<>();
 
-  /// The voters that a plan has wanted to go, by the number of their era.
+  /// The voters whose removal a cluster plan has required, by the number of their era.
   private final Map<Long, Set<ReplicaId>> displaced = new TreeMap<>();
 
   private final Map<Long, Integer> fewestPlanned = new TreeMap<>();
@@ -104,8 +106,8 @@ final class GroupChecker implements Checker {
     return number;
   }
 
-  /// The first era, and those that decided stop-signs have named, in order. Empty until a replica
-  /// has begun.
+  /// Returns the group's eras in order: the first one, and those that decided stop-signs have
+  /// named. The list is empty until a replica has begun.
   List<CheckedEra> eras() {
     return eras;
   }
@@ -129,7 +131,8 @@ final class GroupChecker implements Checker {
     return eras.get((int) era - 1);
   }
 
-  /// E1: all replicas know the same era by each number.
+  /// Returns the checked era with the number of `era`, and checks that all replicas know the same
+  /// era by that number (E1).
   private CheckedEra known(long node, Era era) {
     if (eras.isEmpty() && era.number() == 1) {
       begin(era);
@@ -167,9 +170,11 @@ final class GroupChecker implements Checker {
     cluster.onEra(this, before, era);
   }
 
-  /// A node's plan wants these voters after an era.
+  /// Records the voters that a node's cluster plan wants the group to have after the era
+  /// `confirmed`.
   void onPlanned(Era confirmed, Set<Long> voters) {
-    // A first era is confirmed before any replica has begun it.
+    // The era may be unknown to this checker, because a first era is confirmed before any replica
+    // has begun it.
     var ofEra = displaced.computeIfAbsent(confirmed.number(), _ -> new TreeSet<>());
     confirmed.voters().stream().filter(id -> !voters.contains(id.node())).forEach(ofEra::add);
     fewestPlanned.merge(confirmed.number(), voters.size(), Math::min);
@@ -180,12 +185,12 @@ final class GroupChecker implements Checker {
     return fewestPlanned.getOrDefault(era.number(), 0);
   }
 
-  /// Whether a plan has wanted a voter of an era to go.
+  /// Whether a cluster plan has required the removal of this voter of an era.
   boolean isDisplaced(Era era, ReplicaId voter) {
     return displaced.getOrDefault(era.number(), Collections.emptySet()).contains(voter);
   }
 
-  // Protocol machines
+  // The methods below observe the starts and steps of protocol machines.
 
   @Override
   public void onStart(long node, Era era, Point decided, List<JournalRecord> records) {
@@ -304,7 +309,7 @@ final class GroupChecker implements Checker {
         era.origin());
   }
 
-  // Disks
+  // The methods below observe what happens to the nodes' disks.
 
   void onDurableItem(long node, int type, Bytes content) throws MalformedException {
     var in = new WireReader(content);
@@ -326,7 +331,8 @@ final class GroupChecker implements Checker {
     }
   }
 
-  /// E2: a fetched entry is the one of the era that has decided its index.
+  /// Checks that each entry fetched from a peer equals the entry that its era has decided at that
+  /// index (E2).
   private void onFetched(long node, Bytes content) throws MalformedException {
     var entries = Entry.LIST_CODEC.decode(content);
     var era = containing(node, entries.getFirst().index());
@@ -373,7 +379,7 @@ final class GroupChecker implements Checker {
     eras.forEach(era -> era.checker.onDataLost(node));
   }
 
-  // The network
+  // The methods below observe the network.
 
   /// A replica may send a message of an era only when the era's start and all earlier entries are
   /// durable on its disk (E3).
@@ -408,16 +414,16 @@ final class GroupChecker implements Checker {
     eras.getLast().checker.onBarrierRequest(from, barrier);
   }
 
-  // State
+  // The code below checks the applied state of the replicas.
 
-  /// E7: nothing behind a stop-sign is applied in its era. E8: the term that clients see never
-  /// falls while a node runs.
+  /// Checks a replica after a turn. No entry behind a stop-sign may be applied in the stop-sign's
+  /// era (E7), and the term that clients see must never fall while a node runs (E8).
   @Override
   public void onTurn(long node, long trueTime, Group<?> group, Supplier<OptionalLong> digest) {
     var holder = of(node);
     long era = group.replica().era().number();
     long applied = group.replica().applied();
-    long term = group.leadership().term(); // 0 if the node shows none
+    long term = group.leadership().term(); // 0 if the node shows no term
     check(
         applied == 0 || applied <= numbered(node, era).last(),
         "E7",

@@ -9,7 +9,7 @@ import java.util.Arrays;
 /// The one-way delay is exactly a millisecond. For single writes, disks take no time, so that the
 /// latency shows how often the protocol waits for a message.
 public final class Cost {
-  /// The workload.
+  /// The workload under which the cost of a write is measured.
   public enum Load {
     /// One client at the leader that waits for each response.
     LEADER_ALONE(1, 0, true),
@@ -37,7 +37,7 @@ public final class Cost {
   /// @param writesPerFlush average number of writes per forced disk write
   public record Result(double delays, double messages, double bytes, double writesPerFlush) {}
 
-  /// One-way delay in nanoseconds.
+  /// The one-way delay between two nodes, in nanoseconds.
   public static final long ONE_WAY = 1_000_000;
 
   /// Size of a value in bytes.
@@ -47,7 +47,7 @@ public final class Cost {
   private static final int WARM_UP = 64;
   private static final long SECOND = 1_000_000_000;
 
-  /// Time after the last response until all nodes have the entry.
+  /// The time to wait after the last response, so that all nodes have the last entry.
   private static final long AFTERWARDS = 10 * ONE_WAY;
 
   private final Testbed testbed;

@@ -26,7 +26,8 @@ import java.util.stream.IntStream;
 /// Measures the work of the busiest node in a healthy cluster whose groups and load grow with its
 /// number of nodes. The nodes lie in three zones.
 public final class Growth {
-  /// Where the calls arrive. They come at random times, and each is for a random group.
+  /// Chooses the nodes at which the calls arrive. Calls come at random times, and each is for a
+  /// random group.
   public enum Load {
     /// There are no calls.
     NONE,
@@ -36,14 +37,16 @@ public final class Growth {
     AT_ANY_NODE
   }
 
-  /// The highest rates of any node, per second. A message counts for its sender and its receiver.
+  /// The highest rates of messages, bytes and flushes at any node, per second. A message counts for
+  /// its sender and its receiver.
   ///
   /// @param flushes forced disk writes
   public record Result(double messages, double bytes, double flushes) {}
 
   public static final int GROUPS_PER_NODE = 4;
 
-  /// Per node and second. Half of them are puts, and half are linearizable gets.
+  /// The number of calls per node and second. Half of them are puts, and half are linearizable
+  /// gets.
   public static final int CALLS = 400;
 
   private static final int KEYS = 100;
@@ -55,7 +58,7 @@ public final class Growth {
   private final Tally tally;
   private final Draw draw;
 
-  /// The hosts with a replica of each group, by its name.
+  /// The hosts with a replica of each group, by the group's name.
   private final TreeMap<String, List<SimulatedHost>> holders = new TreeMap<>();
 
   private long unanswered;
@@ -72,7 +75,7 @@ public final class Growth {
     world.replaceChecker(tally);
     cluster.useZones(PlacerTask.Settings.DEFAULT.deadAfterNanos());
     world.startAll();
-    world.run(5 * SECOND); // until all nodes support placement
+    world.run(5 * SECOND); // wait until all nodes support placement
     var calls = cluster.calls;
     var first = cluster.sites().getFirst();
     if (replicas > 0) {
@@ -92,6 +95,8 @@ public final class Growth {
     holders.remove(GroupEntry.DEFAULT);
   }
 
+  /// Runs a load, and returns the highest rates at any node.
+  ///
   /// @param nanos the duration of the measurement, which follows a second of the same load
   public Result measure(Load load, long nanos) {
     run(load, SECOND);

@@ -10,11 +10,15 @@ import java.util.TreeMap;
 /// Offers more large puts than the links of a healthy cluster can carry, and then ends the load.
 /// Node 0 leads at first.
 public final class Overload {
+  /// The load of large puts that overloads the links.
+  ///
   /// @param bytesPerSecond the bandwidth of each link
-  /// @param origin the node of the clients, each of which waits for its response
-  /// @param nanos how long they go on
+  /// @param origin the node that the clients call; each client waits for its response
+  /// @param nanos how long the clients keep writing
   public record Load(long bytesPerSecond, int origin, int clients, int valueBytes, long nanos) {}
 
+  /// How the cluster has coped with the overload.
+  ///
   /// @param useful the bytes of written values, as a share of what one link can carry
   /// @param copies how often a value has crossed the same link, at most
   /// @param leaderships the number of leaderships that began
@@ -24,7 +28,8 @@ public final class Overload {
 
   private static final long SECOND = 1_000_000_000;
 
-  /// Each key is this prefix and five digits, so that its put can be found in a frame.
+  /// The prefix of all keys. Each key is this prefix and five digits, so that its put can be found
+  /// in a network frame.
   private static final String PREFIX = "overload-";
 
   private static final int KEY_LENGTH = PREFIX.length() + 5;
@@ -33,7 +38,7 @@ public final class Overload {
   private final Load load;
   private final Map<String, Integer> crossings = new TreeMap<>();
 
-  /// The rate counts from here on, when the queues are full.
+  /// The time from which the write rate is measured. By then the queues are full.
   private final long steadyFrom;
 
   private final long end;

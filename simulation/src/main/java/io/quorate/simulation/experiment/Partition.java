@@ -1,6 +1,7 @@
 package io.quorate.simulation.experiment;
 
-/// A pattern of working links. The leader has position 0, and the others have 1, 2, 3 ….
+/// A kind of network partition, as a pattern of working links. The leader has position 0, and the
+/// other nodes have 1, 2, 3 ….
 public enum Partition {
   /// The leader is isolated.
   LEADER_ISOLATED("leader cut off") {
@@ -67,7 +68,7 @@ public enum Partition {
       return Math.abs(from - to) == 1;
     }
   },
-  /// A star around a follower.
+  /// The links form a star: one follower reaches all nodes, and they reach only that follower.
   STAR("star around a follower") {
     @Override
     public boolean isOpen(int from, int to, int nodes) {
@@ -107,7 +108,7 @@ public enum Partition {
     this.words = words;
   }
 
-  /// The label in reports.
+  /// Returns the name of this kind of partition in reports.
   public String label() {
     return words;
   }
@@ -132,7 +133,8 @@ public enum Partition {
   /// Whether the link between two positions works.
   public abstract boolean isOpen(int from, int to, int nodes);
 
-  /// The links in the second before, in which entries are decided.
+  /// Whether a link works during the second before the partition begins, in which entries are
+  /// decided.
   boolean isOpenBefore(int from, int to, int nodes) {
     return true;
   }

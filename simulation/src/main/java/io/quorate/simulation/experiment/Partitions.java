@@ -7,7 +7,7 @@ public final class Partitions {
   /// Duration of the partition in nanoseconds.
   public static final long LENGTH = 10 * Testbed.ELECTION_TIMEOUT;
 
-  /// Time within which there should be a new leader.
+  /// The time after the start of a partition within which there should be a new leader.
   public static final long FOUR_TIMEOUTS = 4 * Testbed.ELECTION_TIMEOUT;
 
   private static final long MILLISECOND = 1_000_000;

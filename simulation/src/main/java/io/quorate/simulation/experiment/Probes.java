@@ -3,7 +3,8 @@ package io.quorate.simulation.experiment;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
-/// One client per node that puts at fixed intervals, and statistics from a given time on.
+/// Probes the availability of a cluster with one client per node, which puts at fixed intervals. It
+/// keeps statistics about the puts from a given time on.
 final class Probes {
   private final Testbed testbed;
   private final int value;
@@ -13,6 +14,8 @@ final class Probes {
   private long lastAnswer;
   private long longestGap;
 
+  /// Creates the probing clients, without starting them.
+  ///
   /// @param value size of a value in bytes
   Probes(Testbed testbed, int value) {
     this.testbed = testbed;
@@ -61,7 +64,7 @@ final class Probes {
     lastAnswer = time;
   }
 
-  /// The time of the first successful counted put, or -1.
+  /// Returns the time of the first successful put among those that [#since] counts, or -1.
   long firstAnswer() {
     return firstAnswer;
   }

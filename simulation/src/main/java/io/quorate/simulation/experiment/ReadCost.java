@@ -7,7 +7,7 @@ import java.util.Arrays;
 /// Measures the latency of reads in one-way delays, while another client writes. Each node has a
 /// client of its own, and the one-way delay between nodes is exactly a millisecond.
 public final class ReadCost {
-  /// Limit of the bounded reads in nanoseconds.
+  /// The maximum staleness that the bounded reads allow, in nanoseconds.
   public static final long MAX_STALENESS = 100_000_000;
 
   private static final long SECOND = 1_000_000_000;
@@ -30,6 +30,8 @@ public final class ReadCost {
     this.level = level;
   }
 
+  /// Measures reads of one consistency level, at the leader or at a follower.
+  ///
   /// @return the mean latency of a read in one-way delays
   public static double measure(
       long seed, int nodes, Protocol protocol, Consistency.Level level, boolean atLeader) {

@@ -6,7 +6,8 @@ import io.quorate.services.directory.SuggestedDelay;
 import io.quorate.simulation.world.Regions;
 import java.util.stream.IntStream;
 
-/// The options of a group that shorten linearizable reads. Those that need no clock come first.
+/// The options of a group that shorten linearizable reads. The options that need no clock are
+/// declared first.
 ///
 /// The methods take [Regions] with one region for each voter, of which voter 0 leads.
 public enum ReadOption {
@@ -15,7 +16,7 @@ public enum ReadOption {
   LEASE,
   LOCAL;
 
-  /// Half of the election timeout.
+  /// The duration of a leader lease, which is half of the election timeout.
   public static final int LEASE_MILLIS = 500;
 
   public boolean isSupportedBy(Protocol protocol) {
@@ -26,7 +27,8 @@ public enum ReadOption {
     };
   }
 
-  /// The delay of writes. For local reads, it is the one that `quorate status` suggests.
+  /// Returns the delay that this option adds to writes. For local reads, that is the delay that
+  /// `quorate status` suggests, and otherwise 0.
   public int delayMillis(Regions voters) {
     var gets = IntStream.range(0, voters.count()).mapToLong(node -> NONE.ofGet(voters, node));
     return this == LOCAL ? SuggestedDelay.millisFor(gets.max().orElseThrow()) : 0;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class RegionCost {
   public enum Call {
     PUT,
-    /// A linearizable one.
+    /// A linearizable get.
     GET
   }
 
@@ -23,7 +23,7 @@ public final class RegionCost {
   private static final int MIXED_SECONDS = 3;
   private static final int GETS_PER_SECOND = 300;
 
-  /// The time between the starts of two clients, and between two calls of one.
+  /// The time between the starts of two clients, and between two calls of the same client.
   private static final long PAUSE = 1_700_000;
 
   private final Testbed testbed;
@@ -36,12 +36,13 @@ public final class RegionCost {
     testbed = Start.led(seed, nodes, protocol);
     testbed.spread(regions);
     for (int node = 0; node < nodes; node++) {
-      testbed.get(node, "key", Consistency.EVENTUAL, (_, _) -> {}); // starts its services
+      // a first call starts the node's services
+      testbed.get(node, "key", Consistency.EVENTUAL, (_, _) -> {});
     }
     testbed.run(3 * SECOND);
   }
 
-  /// A cluster whose calls go to a new group with a read option.
+  /// Creates a measurement whose calls go to a new group with the given read option.
   ///
   /// @param voters one region for each node
   public static RegionCost ofGroup(long seed, Protocol protocol, Regions voters, ReadOption reads) {
@@ -59,7 +60,7 @@ public final class RegionCost {
     if (!testbed.runUntil(() -> took.size() == clients * CALLS_PER_CLIENT, 60 * SECOND)) {
       throw new IllegalStateException("a call failed in a healthy cluster");
     }
-    testbed.run(SECOND); // until all nodes have the last entry
+    testbed.run(SECOND); // wait until all nodes have the last entry
     Collections.sort(took);
     return took.get(took.size() / 2);
   }
@@ -93,7 +94,7 @@ public final class RegionCost {
     return took.stream().map(LongSummaryStatistics::getAverage).toList();
   }
 
-  /// Loses node 0, and returns the time without writes as [Takeover] does.
+  /// Makes the leader, node 0, fail, and returns the time without writes as [Takeover] measures it.
   public long takeover(Takeover.Cause cause) {
     return Takeover.untilWritten(testbed, seed, cause, Collections.max(regions.roundTrips()));
   }

@@ -2,7 +2,7 @@ package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
 
-/// The common start of all experiments.
+/// Starts a cluster in the way that all experiments share.
 final class Start {
   private static final long SECOND = 1_000_000_000;
 

@@ -6,9 +6,9 @@ import io.quorate.consensus.Protocol;
 public final class Takeover {
   /// How the leader is lost.
   public enum Cause {
-    /// Its process ends, so the others notice broken links.
+    /// The leader's process ends, so the other nodes notice broken links.
     PROCESS_ENDS,
-    /// Its host is isolated, so the others notice only missing messages.
+    /// The leader's host is isolated, so the other nodes notice only missing messages.
     HOST_IS_CUT_OFF
   }
 
@@ -17,10 +17,11 @@ public final class Takeover {
   /// Interval of the puts at each remaining node.
   private static final long EVERY = 2 * MILLISECOND;
 
-  /// Distant nodes get fewer puts, because their failover takes several round trips.
+  /// The maximum number of probing puts per round trip. Distant nodes thus get fewer puts, because
+  /// their failover takes several round trips.
   private static final int PUTS_PER_ROUND_TRIP = 20;
 
-  /// Time of puts before the loss of the leader: one heartbeat interval.
+  /// How long the puts run before the leader is lost: one heartbeat interval.
   private static final long LEAD_IN = 100 * MILLISECOND;
 
   private static final int VALUE = 16;
@@ -28,7 +29,7 @@ public final class Takeover {
 
   private static final long ONE_WAY = 5 * MILLISECOND;
 
-  /// The environment of a cluster.
+  /// The speed of a cluster's network and disks.
   ///
   /// @param roundTrip round trip between two nodes in nanoseconds
   /// @param flush typical duration of a forced write in nanoseconds
@@ -44,7 +45,8 @@ public final class Takeover {
     return untilWritten(Start.led(seed, nodes, protocol), seed, cause, 0);
   }
 
-  /// The same with slow messages and forced writes.
+  /// Measures the time without writes after the loss of the leader, in an [Environment] with slow
+  /// messages and forced writes.
   public static long measure(
       long seed, int nodes, Protocol protocol, Cause cause, Environment surroundings) {
     return untilWritten(
@@ -81,7 +83,7 @@ public final class Takeover {
     int leader = testbed.leader();
     var writes = new Probes(testbed, VALUE);
     writes.begin(Math.max(EVERY, roundTrip / PUTS_PER_ROUND_TRIP), node -> node != leader);
-    // The seed varies the time since the last heartbeat.
+    // The seed varies how long after its last heartbeat the leader is lost.
     testbed.run(LEAD_IN + 2 * roundTrip + seed % 100 * MILLISECOND);
     long gone = testbed.now();
     end(testbed, leader, cause);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts messages, forced writes and changes of leadership in a cluster. Checks no invariants.
 final class Tally implements Checker {
-  // Layers and kinds of messages in the wire format.
+  // These constants identify layers and kinds of messages in the wire format.
   private static final int REPLICA_LAYER = 1;
   private static final int OF_MACHINE = 1;
 
@@ -55,7 +55,9 @@ final class Tally implements Checker {
   private final TreeSet<Long> terms = new TreeSet<>();
   private @Nullable BiConsumer<String, Bytes> frameListener;
 
-  /// @param now virtual nanoseconds
+  /// Creates a tally for a cluster that runs the given protocol.
+  ///
+  /// @param now the virtual clock, in nanoseconds
   Tally(Protocol protocol, LongSupplier now) {
     this.codec = protocol.messages();
     this.now = now;
@@ -65,7 +67,7 @@ final class Tally implements Checker {
     return new Testbed.Traffic(messages, bytes, flushes);
   }
 
-  /// A message counts for its sender and for its receiver.
+  /// Returns the traffic of one node. A message counts for its sender and for its receiver.
   Testbed.Traffic trafficOf(long node) {
     return byNode.getOrDefault(node, Testbed.Traffic.NONE);
   }
@@ -86,7 +88,8 @@ final class Tally implements Checker {
     usual.clear();
   }
 
-  /// Starts to record the first message of a new kind and the first decision of a leader after it.
+  /// Starts to watch for the first message of a kind that [#learnUsualKinds()] has not recorded,
+  /// and for the first decision of a leader after that message.
   void expectNewKinds() {
     expectsNewKinds = true;
   }
@@ -96,7 +99,7 @@ final class Tally implements Checker {
     return newKindAt;
   }
 
-  /// The time of a leader's first decision after that, or [#NEVER].
+  /// The time of a leader's first decision after the first message of a new kind, or [#NEVER].
   long ledDecisionAt() {
     return ledDecisionAt;
   }

@@ -39,7 +39,7 @@ public final class Testbed extends NumberedCluster {
   private static final long MILLISECOND = 1_000_000;
   private static final long STEP = MILLISECOND / 10;
 
-  /// The totals of all nodes, or of one node.
+  /// The total messages, bytes and forced writes of all nodes, or of one node.
   ///
   /// @param messages number of messages to other nodes
   /// @param bytes size of their frames
@@ -59,21 +59,25 @@ public final class Testbed extends NumberedCluster {
 
   /// Receives the result of a put.
   public interface Answer {
-    /// @param done whether it succeeded; otherwise the outcome is unknown
+    /// Called with the outcome of a put.
+    ///
+    /// @param done whether the put succeeded; otherwise its outcome is unknown
     /// @param at time of the response
     void onAnswer(boolean done, long at);
   }
 
   /// Receives the result of a successful read.
   public interface Found {
-    /// @param revision of the state that the read saw
+    /// Called when a read has succeeded.
+    ///
+    /// @param revision the revision of the state that the read saw
     /// @param at time of the response
     void onFound(long revision, long at);
   }
 
   private final Tally tally;
 
-  /// Sends the puts and gets.
+  /// The client that sends the puts and gets.
   private Caller client = caller;
 
   /// Creates a cluster without starting its nodes.
@@ -91,7 +95,7 @@ public final class Testbed extends NumberedCluster {
       for (var to : world.hosts()) {
         world.network().slow(from.id(), to.id(), oneWay);
       }
-      // Only fast disks force writes within a turn.
+      // Only fast disks force writes within a turn of the node loop.
       from.begin(new SimulatedHost.Speed(flush, 0, flush > MILLISECOND ? 0 : 1));
     }
   }
@@ -109,12 +113,13 @@ public final class Testbed extends NumberedCluster {
     }
     run(ELECTION_TIMEOUT / 2);
     regions.spread(world);
-    run(ELECTION_TIMEOUT); // until the nodes know their distances
+    run(ELECTION_TIMEOUT); // wait until the nodes know their distances
   }
 
-  /// Creates a group with a read option that node 0 leads. Later puts and gets go to that group.
+  /// Creates a group that has the given read option and is led by node 0. Later puts and gets go to
+  /// that group.
   ///
-  /// @param delayMillis of local reads, or 0
+  /// @param delayMillis the delay of local reads, or 0
   public void useGroup(ReadOption reads, int delayMillis) {
     var name = "app";
     await(
@@ -208,7 +213,8 @@ public final class Testbed extends NumberedCluster {
             _ -> answer.onAnswer(false, host.trueTime())));
   }
 
-  /// Reads a key as [#put] writes one. A read that fails has no result.
+  /// Reads a key through a client on the node's host, without network delay, like [#put]. If the
+  /// read fails, `found` is not called.
   public void get(int node, String key, Consistency consistency, Found found) {
     var host = world.host(node);
     var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
@@ -228,7 +234,7 @@ public final class Testbed extends NumberedCluster {
               }
             },
             _ -> {
-              // The read has no result.
+              // A failed read is not reported to the caller.
             }));
   }
 
@@ -252,7 +258,7 @@ public final class Testbed extends NumberedCluster {
             _ -> at(host.trueTime(), () -> then.accept(null))));
   }
 
-  // Measurements
+  // The methods below return the measurements.
 
   public Traffic traffic() {
     return tally.traffic();
@@ -268,7 +274,8 @@ public final class Testbed extends NumberedCluster {
     return tally.terms();
   }
 
-  /// Records the messages under a stable leader until [#expectElection()].
+  /// Records the kinds of messages that are sent under a stable leader, until [#expectElection()]
+  /// is called.
   public void learnUsualMessages() {
     tally.learnUsualKinds();
   }

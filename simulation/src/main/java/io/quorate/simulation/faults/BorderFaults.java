@@ -24,7 +24,7 @@ public final class BorderFaults {
     this.probability = draw.chance(0.6) ? draw.magnitude(0.02, 0.3) : 0;
   }
 
-  /// Strikes from now until a time.
+  /// Injects faults at stop-signs from now until the given time.
   public void begin(long until) {
     world.whenStopSign(host -> {
       if (draw.chance(probability)) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public sealed interface Fault {
   /// The target of a fault.
   sealed interface Who {
-    /// The node with this number, from 0.
+    /// Targets the node with this number, counted from 0.
     record Numbered(int number) implements Who {
       @Override
       public String toString() {
@@ -21,7 +21,7 @@ public sealed interface Fault {
       }
     }
 
-    /// The current leader, or the node with this number if there is none.
+    /// Targets the current leader, or the node with the number `otherwise` if there is no leader.
     record Leader(int otherwise) implements Who {
       @Override
       public String toString() {
@@ -55,18 +55,18 @@ public sealed interface Fault {
   /// All nodes lose power at the same time.
   record PowerLoss(SimulatedDisk.Loss loss, long away) implements Fault {}
 
-  /// The process crashes with this probability soon after each catch-up.
+  /// The process crashes with this probability soon after each catch-up of a replica.
   record FragileCatchUp(Who who, double probability, int operations, long away) implements Fault {}
 
   /// The process is paused for a while without noticing.
   record Pause(Who who, long length) implements Fault {}
 
-  /// A flush within a turn takes very long.
+  /// A journal flush that runs on the node loop takes very long.
   record Stall(Who who, long length) implements Fault {}
 
   record Isolate(Who who, Way way, long length) implements Fault {}
 
-  /// The nodes fall into two halves.
+  /// The network splits the nodes into two sides.
   record Split(List<Integer> side, Way way, long length) implements Fault {}
 
   record Partial(Topology topology, int centre, long length) implements Fault {}
@@ -87,13 +87,14 @@ public sealed interface Fault {
   record WrongAcknowledgements(Who who, SimulatedNetwork.Acknowledgements how, long length)
       implements Fault {}
 
-  /// All frames are affected for a while.
+  /// The given network conditions affect all frames for a while.
   record Weather(SimulatedNetwork.Conditions conditions, long length) implements Fault {}
 
   /// The clock jumps forward.
   record ClockJump(Who who, long by) implements Fault {}
 
-  /// The clock runs too fast, or too slow if negative, by this number of ppm.
+  /// The clock runs too fast by this number of parts per million, or too slow if the number is
+  /// negative.
   record ClockDrift(Who who, long ppm) implements Fault {}
 
   record SlowDisk(Who who, long flush, long length) implements Fault {}
@@ -104,10 +105,10 @@ public sealed interface Fault {
   /// Reads and writes of the storage hang until the fault ends.
   record HangingStorage(Who who, long length) implements Fault {}
 
-  /// Each write fails, so the process must end.
+  /// The disk is full and each write fails, so the process must end.
   record FullDisk(Who who, long length) implements Fault {}
 
-  /// Other files leave only this many bytes of the disk. The process must not end.
+  /// Other files fill the disk, so that only this many bytes are free. The process must not end.
   record CrowdedDisk(Who who, long freeBytes, long length) implements Fault {}
 
   /// A write or fsync fails once. The process must end, and restarts later.

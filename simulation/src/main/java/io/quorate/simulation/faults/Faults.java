@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Applies planned faults to a world and heals it.
+/// Applies planned faults to a simulated world, and finally ends them all.
 public final class Faults {
   private final World world;
   private final Map<String, Integer> struck = new TreeMap<>();
@@ -19,7 +19,7 @@ public final class Faults {
     this.world = world;
   }
 
-  /// The number of faults by kind.
+  /// Returns how many faults of each kind have struck.
   public Map<String, Integer> struck() {
     return struck;
   }
@@ -30,7 +30,7 @@ public final class Faults {
     }
   }
 
-  /// Ends all faults. Lost data stay lost.
+  /// Ends all faults at the given time. Lost data stay lost.
   public void healAt(long time) {
     world.timeline().at(time, this::heal);
   }
@@ -149,7 +149,8 @@ public final class Faults {
     restart(host, away);
   }
 
-  /// Restarts a node, and tries again later if it has not ended yet.
+  /// Restarts a node after a delay, and tries again later in case its process has not ended by
+  /// then.
   private void restart(SimulatedHost host, long away) {
     in(away, host::start);
     in(2 * away + 50_000_000, host::start);

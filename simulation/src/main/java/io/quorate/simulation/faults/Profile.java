@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The profile of faults in a run.
+/// Determines which faults a simulation run gets.
 public enum Profile {
-  /// Nothing.
+  /// The run has no faults.
   CALM,
   /// Each seed draws its own mix of faults with their frequency and duration. A mix that leaves out
   /// most kinds of faults finds bugs that a mix of all kinds hides.
@@ -43,7 +43,8 @@ public enum Profile {
         : new Drawing(draw, nodes, mayLose, hasLeases, from, until).faults();
   }
 
-  /// Draws the losses of whole zones: all hosts of one lose power, or are cut off from the others.
+  /// Draws faults that strike whole zones: all hosts of a zone lose power, or are cut off from the
+  /// other zones.
   ///
   /// @param zones the numbers of the hosts in each zone
   public List<Planned> drawZoneLosses(Draw draw, List<List<Integer>> zones, long from, long until) {
@@ -71,7 +72,7 @@ public enum Profile {
     Fault make();
   }
 
-  /// The draws of one seed.
+  /// Draws the random faults of one seed.
   private static final class Drawing {
     private final Draw draw;
     private final int nodes;
@@ -122,7 +123,7 @@ public enum Profile {
           500,
           () -> new Fault.Pause(affected(), draw.chance(0.5) ? length(50) : length(1_500)));
       often(0.3, 500, () -> new Fault.Stall(affected(), length(1_000)));
-      // Leases depend on bounded clock drift.
+      // Clocks do not jump if leaders hold leases, because leases depend on bounded clock drift.
       often(hasLeases ? 0 : 0.3, 500, () -> new Fault.ClockJump(affected(), length(500)));
       often(0.3, 700, () -> new Fault.SlowDisk(affected(), length(10), length(500)));
       often(0.2, 1_500, () -> new Fault.FullDisk(affected(), length(300)));
@@ -192,6 +193,8 @@ public enum Profile {
           : new Fault.Pause(leader, length(1_500));
     }
 
+    /// May plan faults that destroy the data of the nodes that may be lost.
+    ///
     /// @return whether a node is lost permanently
     private boolean losePermanently() {
       boolean any = false;
@@ -208,8 +211,8 @@ public enum Profile {
       return any;
     }
 
-    /// After the healing, the last leader is isolated. The others must elect a new one in time
-    /// (C16).
+    /// May plan a fault that isolates the last leader after all other faults have ended. The other
+    /// nodes must then elect a new leader in time (C16).
     private void isolateLastLeader() {
       if (mayLose >= 1 && draw.chance(0.5)) {
         var affected = new Who.Leader(draw.below(nodes));

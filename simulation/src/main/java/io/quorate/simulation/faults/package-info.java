@@ -1,4 +1,4 @@
-/// The faults of a run.
+/// The faults that are injected into a simulation run.
 ///
 /// [Profile] draws them in advance, and [Faults] applies them to a world.
 @NullMarked

@@ -16,9 +16,9 @@ import java.util.List;
 public final class AlarmHistory {
   /// The kinds of alarms.
   public enum Kind {
-    /// Forbids requests that may put.
+    /// The alarm for lack of space, which forbids requests that may put.
     NO_SPACE,
-    /// Forbids requests that may write.
+    /// The alarm for corrupt data, which forbids requests that may write.
     CORRUPT;
 
     private boolean forbids(KvRequest request) {
@@ -32,6 +32,8 @@ public final class AlarmHistory {
     }
   }
 
+  /// An alarm of one kind that is raised for one node.
+  ///
   /// @param node the node that the alarm names
   public record Alarm(long node, Kind kind) {}
 
@@ -48,6 +50,8 @@ public final class AlarmHistory {
       this.call = call;
     }
 
+    /// Records the answer to the call that raises or disarms the alarm.
+    ///
     /// @param at the revision of the store when the call took effect
     public void onAnswer(long time, long at) {
       end = time;
@@ -59,14 +63,15 @@ public final class AlarmHistory {
     }
   }
 
-  /// An alarm was raised when the store had this revision.
+  /// The observation that an alarm was raised when the store had this revision.
   private record Seen(Alarm alarm, long revision) {}
 
-  /// An alarm was active at all revisions from `after` (exclusive) to `to` (inclusive).
+  /// A span of revisions during which an alarm was active: from `after` (exclusive) to `to`
+  /// (inclusive).
   private record Span(Kind kind, long after, long to) {
     private boolean forbids(Call call, KvAnswer answer) {
-      // A request that has changed nothing may have run after the alarm was disarmed, and still
-      // have the same revision.
+      // A request without changes is allowed at the span's last revision, because it may have run
+      // after the alarm was disarmed, and still have the same revision.
       long last = answer.wrote() ? to : to - 1;
       return kind.forbids(call.request) && after < answer.revision() && answer.revision() <= last;
     }
@@ -82,38 +87,41 @@ public final class AlarmHistory {
   private final List<Change> disarmed = new ArrayList<>();
   private final List<Seen> seen = new ArrayList<>();
 
+  /// Creates an empty history of alarms.
+  ///
   /// @param hasQuota whether nodes raise alarms by themselves when their storage is full
   public AlarmHistory(boolean hasQuota) {
     this.hasQuota = hasQuota;
   }
 
-  /// A node with a full disk refuses puts without an alarm.
+  /// Tells the check that disks may fill up in this run. A node with a full disk refuses puts
+  /// without an alarm.
   public void expectFullDisks() {
     mayDiskBeFull = true;
   }
 
-  /// A client raises an alarm.
+  /// Records that a client has asked to raise an alarm.
   public Change onRaise(Alarm alarm, long time) {
     var change = new Change(alarm, time);
     raised.add(change);
     return change;
   }
 
-  /// A client disarms an alarm.
+  /// Records that a client has asked to disarm an alarm.
   public Change onDisarm(Alarm alarm, long time) {
     var change = new Change(alarm, time);
     disarmed.add(change);
     return change;
   }
 
-  /// A response listed an alarm.
+  /// Records that a response has listed an alarm.
   ///
-  /// @param at the revision of the store at which it was raised
+  /// @param at the revision of the store at which the alarm was raised
   public void onListed(Alarm alarm, long at) {
     seen.add(new Seen(alarm, at));
   }
 
-  /// Whether the node itself raised the alarm, because no client did.
+  /// Whether no client has raised the alarm, which means that the node has raised it by itself.
   public boolean isNodesOwn(Alarm alarm) {
     return raised.stream().noneMatch(change -> change.alarm.equals(alarm));
   }

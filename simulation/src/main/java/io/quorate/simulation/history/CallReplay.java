@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Repeats an answered call on the state of its revision.
+/// Checks an answered call by replaying it on the state that the store had at the call's revision.
 final class CallReplay {
   private final RevisionCheck known;
   private final Call call;
@@ -30,12 +30,12 @@ final class CallReplay {
   private final long base;
   private final String invariant;
 
-  /// The changes of the call so far.
+  /// The changes that the replayed call has made so far, by key.
   private final Map<String, Own> own = new TreeMap<>();
 
   private record Own(@Nullable String value) {}
 
-  /// Keys that were missing before, according to the answer.
+  /// The keys that were missing before the call, according to its answer.
   private final TreeSet<String> absentKeys = new TreeSet<>();
 
   CallReplay(RevisionCheck known, Call call, KvAnswer answer) {
@@ -105,7 +105,7 @@ final class CallReplay {
     return mine != null ? mine.value != null : known.versionAt(key, base) != null;
   }
 
-  /// Whether an unknown write may have changed one of these keys.
+  /// Whether a write of unknown outcome may have changed one of these keys.
   private boolean unknownWriteExplains(Iterable<String> some, long state) {
     for (var key : some) {
       var of = known.versions.get(key);
@@ -159,7 +159,8 @@ final class CallReplay {
     expected.presentAt = Math.max(expected.presentAt, state);
   }
 
-  /// Checks a range: each key once, in order.
+  /// Checks that the result of a range read has each key once, in order and within the range, and
+  /// returns it by key.
   private NavigableMap<String, Found> inOrder(List<Found> result, Keys range) {
     var all = new TreeMap<String, Found>();
     for (var found : result) {
@@ -204,7 +205,7 @@ final class CallReplay {
     return range.at() > 0 ? known.versionAt(key, state) != null : isPresent(key);
   }
 
-  /// Conditions are evaluated on the state before the call.
+  /// Checks the outcome of the call's conditions, which are evaluated on the state before the call.
   private void checkConditions() {
     boolean all = true;
     own.clear();

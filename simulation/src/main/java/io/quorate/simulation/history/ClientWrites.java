@@ -5,10 +5,11 @@ import static io.quorate.simulation.checks.ViolationException.check;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the Java client reports about its writes (K4, K6). Each write puts a key of its own, so the
-/// key's version shows how often it took effect.
+/// Records and verifies what the Java client reports about its writes (K4, K6). Each write puts a
+/// key of its own, so the key's version shows how often the write took effect.
 public final class ClientWrites {
-  /// The least and the greatest possible version.
+  /// The least and the greatest version that the key of a write may have, given what the client has
+  /// reported.
   private record Bounds(int least, int most) {}
 
   private final Map<String, Bounds> writes = new TreeMap<>();
@@ -36,7 +37,8 @@ public final class ClientWrites {
     followedAt.put(key, revision);
   }
 
-  /// Checks the revision at which a key was last written.
+  /// Checks that a write of unknown outcome did not take effect after a later call of its client
+  /// (K6), given the revision at which its key was last written.
   public void verifyRevision(String key, long revision) {
     long last = followedAt.getOrDefault(key, revision);
     check(
@@ -48,6 +50,8 @@ public final class ClientWrites {
         revision);
   }
 
+  /// Checks that each write took effect as often as its client reported (K4).
+  ///
   /// @param versions the versions of all keys after the last write
   public void verify(Map<String, Long> versions) {
     writes.forEach((key, bounds) -> {

@@ -3,7 +3,8 @@ package io.quorate.simulation.history;
 import io.quorate.simulation.history.KvHistory.Call;
 import org.jspecify.annotations.Nullable;
 
-/// The value of a key from a revision on, or null if it was deleted.
+/// One version of a key: the value that the key has from a revision on, which is null if the key
+/// was deleted.
 final class KeyVersion {
   final long revision;
   final @Nullable String value;

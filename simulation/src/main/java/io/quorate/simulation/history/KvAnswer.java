@@ -16,7 +16,9 @@ public record KvAnswer(long revision, boolean succeeded, List<Result> results) {
     Stream<Found> found();
   }
 
-  /// @param previous null if the key was absent or the value was not requested
+  /// The result of a put.
+  ///
+  /// @param previous the previous value; null if the key was absent or the value was not requested
   public record OfPut(@Nullable Found previous) implements Result {
     @Override
     public Stream<Found> found() {
@@ -24,7 +26,9 @@ public record KvAnswer(long revision, boolean succeeded, List<Result> results) {
     }
   }
 
-  /// @param previous null if not requested
+  /// The result of a delete.
+  ///
+  /// @param previous the deleted keys with their values; null if they were not requested
   public record OfDelete(long count, @Nullable List<Found> previous) implements Result {
     @Override
     public Stream<Found> found() {
@@ -32,6 +36,8 @@ public record KvAnswer(long revision, boolean succeeded, List<Result> results) {
     }
   }
 
+  /// The result of a range read.
+  ///
   /// @param count the number of keys in the range, regardless of the limit
   public record OfRange(List<Found> kvs, long count, boolean more) implements Result {
     @Override

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of clients and the responses, with true times.
+/// The history of the clients' key-value requests and their responses, with the true time of each.
 public final class KvHistory {
   static final long NEVER = Long.MAX_VALUE;
 
@@ -16,7 +16,7 @@ public final class KvHistory {
     final int number;
     final KvRequest request;
 
-    /// The run of the node that was called. A crash ends it.
+    /// Identifies the run of the node's process that received the call. A crash ends such a run.
     final int run;
 
     final long call;
@@ -38,7 +38,8 @@ public final class KvHistory {
       answer = what;
     }
 
-    /// The replica of another node has given the answer.
+    /// Records that the call was forwarded, so that the replica of another node has given the
+    /// answer.
     public void onForwarded() {
       isForwarded = true;
     }
@@ -47,7 +48,7 @@ public final class KvHistory {
       return isForwarded;
     }
 
-    /// The call was refused: it never takes effect.
+    /// Records that the call was refused, which means that it never takes effect.
     ///
     /// @param alarm the alarm that caused the refusal, or null
     public void onRefusal(long time, AlarmHistory.@Nullable Kind alarm) {
@@ -96,15 +97,15 @@ public final class KvHistory {
   private final List<Long> others = new ArrayList<>();
   private final Set<String> otherKeys = new TreeSet<>();
 
-  /// A call begins.
+  /// Records that a call begins, and returns it.
   public Call begin(long time, int life, KvRequest request) {
     var call = new Call(calls.size(), request, life, time);
     calls.add(call);
     return call;
   }
 
-  /// Other clients may write a number of times from this time on, to a key that no recorded call
-  /// uses.
+  /// Declares that clients outside this history may write `key` up to `times` times, from the given
+  /// time on. No recorded call uses that key.
   public void mayBeWritten(String key, int times, long time) {
     otherKeys.add(key);
     for (int i = 0; i < times; i++) {

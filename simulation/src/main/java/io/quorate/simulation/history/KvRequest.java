@@ -52,6 +52,8 @@ public record KvRequest(
     }
   }
 
+  /// A step that puts one key.
+  ///
   /// @param previous whether the response contains the previous value
   public record Put(String key, String value, boolean previous) implements Step {
     @Override
@@ -60,9 +62,13 @@ public record KvRequest(
     }
   }
 
+  /// A step that deletes a key or a range.
+  ///
   /// @param previous whether the response contains the previous value
   public record Delete(Keys keys, boolean previous) implements Step {}
 
+  /// A step that reads a key or a range.
+  ///
   /// @param limit maximum number of keys; 0: no limit
   /// @param at the revision to read; 0: the latest
   public record Range(Keys keys, int limit, long at) implements Step {}
@@ -88,7 +94,7 @@ public record KvRequest(
     return succeeded ? success : failure;
   }
 
-  /// Whether one of its branches writes this key.
+  /// Whether either branch of the request writes this key.
   public boolean mayWrite(String key) {
     return steps().anyMatch(step -> step.writes() && step.keys().contains(key));
   }

@@ -23,10 +23,11 @@ public final class LockHistory {
     /// The highest token of the lock that any client had received when the key was put.
     private final long tokenBefore;
 
-    /// 0: unknown.
+    /// The fencing token of this attempt, or 0 if it is not known.
     private long token;
 
-    /// The last revisions at which the key existed, and at which a guarded operation took effect.
+    /// The last revision at which the key was seen to exist. The next field has the last revision
+    /// at which an operation guarded by the key took effect.
     private long existedAt;
 
     private long guardedAt;
@@ -43,39 +44,40 @@ public final class LockHistory {
       this.tokenBefore = tokens.getOrDefault(lock, 0L);
     }
 
-    /// The key was created at this revision.
+    /// Records that the attempt's key was created at this revision, which is its fencing token.
     public void onToken(long revision) {
       token = revision;
       existedAt = revision;
       tokens.merge(lock, revision, Math::max);
     }
 
-    /// The key was the first of its queue.
+    /// Records that the attempt's key was the first in the lock's queue at this revision.
     public void onFirst(long revision) {
       places.add(new Place(this, revision));
       existedAt = Math.max(existedAt, revision);
     }
 
-    /// A guarded operation took effect.
+    /// Records that an operation guarded by the attempt's key took effect at this revision.
     public void onGuarded(long revision) {
       guardedAt = Math.max(guardedAt, revision);
     }
 
-    /// The key was missing. Before its creation this means nothing.
+    /// Records that the attempt's key was missing at this revision. A revision before the key's
+    /// creation is ignored.
     public void onMissing(long revision) {
       if (token > 0 && revision > token) {
         missingAt = Math.min(missingAt, revision);
       }
     }
 
-    /// The client learns that its key is missing although it has not deleted it.
+    /// Records that the client has found its key missing, although it has not deleted it.
     ///
     /// @param isLeaseTrusted whether the key's lease must still live
     public void onLoss(boolean isLeaseTrusted) {
       isLostEarly = isLeaseTrusted;
     }
 
-    /// The client has ended the attempt.
+    /// Records that the client has ended its attempt to get the lock.
     public void onEnd() {
       isOver = true;
     }
@@ -90,21 +92,21 @@ public final class LockHistory {
 
   private final Map<String, Acquisition> acquisitions = new TreeMap<>();
 
-  /// The highest token that was received, by lock.
+  /// The highest fencing token that any client has received, by lock.
   private final Map<String, Long> tokens = new TreeMap<>();
 
   private final List<Place> places = new ArrayList<>();
 
-  /// A client requests a lock.
+  /// Records that a client requests a lock.
   ///
-  /// @param key a name for its key that no other attempt uses
+  /// @param key a name for the attempt's key that no other attempt uses
   public Acquisition begin(String lock, String key) {
     var acquisition = new Acquisition(lock, key);
     acquisitions.put(key, acquisition);
     return acquisition;
   }
 
-  /// A guarded write took effect, as its answer or a later read shows.
+  /// Records that a write guarded by a lock took effect, as its answer or a later read shows.
   ///
   /// @param key the key of the acquisition that guarded it
   public void onWrite(String key, long revision) {
@@ -115,7 +117,7 @@ public final class LockHistory {
     }
   }
 
-  /// Verifies everything after a run that ended without faults.
+  /// Verifies the whole history of the locks, after a run that ended without faults.
   ///
   /// @param hasSoundClocks whether no clock drifted too much or jumped
   /// @param remaining the keys of all locks at the end
@@ -137,7 +139,8 @@ public final class LockHistory {
     check(remaining.isEmpty(), "L8", "keys %s block their locks", remaining);
   }
 
-  /// The token is higher than all that were known before the client requested the lock (L1).
+  /// Checks that an acquisition's fencing token is higher than all tokens that were known before
+  /// its client requested the lock (L1).
   private static void checkToken(Acquisition each) {
     check(
         each.token == 0 || each.token > each.tokenBefore,
@@ -147,8 +150,8 @@ public final class LockHistory {
         each.tokenBefore);
   }
 
-  /// A key that was the first of its queue at some revision proves that all older keys of that lock
-  /// were missing then.
+  /// Infers when keys were missing. A key that was the first of its queue at some revision proves
+  /// that all older keys of that lock were missing then.
   private void applyPlaces(Map<String, List<Acquisition>> locks) {
     for (var place : places) {
       for (var other : locks.getOrDefault(place.of.lock, List.of())) {
@@ -159,8 +162,8 @@ public final class LockHistory {
     }
   }
 
-  /// A lock has one holder at each revision (L2), and a guarded operation takes effect only while
-  /// its key exists (L3).
+  /// Checks that a lock has one holder at each revision (L2), and that a guarded operation takes
+  /// effect only while its key exists (L3).
   private static void checkLifetime(Acquisition each) {
     check(
         each.guardedAt < each.missingAt,
@@ -178,7 +181,7 @@ public final class LockHistory {
         each.missingAt);
   }
 
-  /// A key is deleted only by its client or with its lease (L5).
+  /// Checks that a lock's key is deleted only by its client or with its lease (L5).
   private static void checkLoss(Acquisition each) {
     check(!each.isLostEarly, "L5", "%s was deleted while its lease lived", each);
   }

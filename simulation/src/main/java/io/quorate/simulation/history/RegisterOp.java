@@ -73,7 +73,8 @@ public record RegisterOp(
     return call.request.steps().anyMatch(step -> step.keys().contains(key));
   }
 
-  /// A put, a deletion, or a conditional put that reads otherwise.
+  /// Whether a request is an operation on the register of one key: a put, a deletion, or a
+  /// conditional put that reads the key if its condition fails.
   private static boolean isSingle(KvRequest request, String key) {
     return request.steps().allMatch(step -> step.keys().isOne() && step.keys().contains(key))
         && request.conditions().stream().allMatch(condition -> condition.key().equals(key))

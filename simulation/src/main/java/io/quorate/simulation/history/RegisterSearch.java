@@ -18,11 +18,11 @@ import java.util.TreeSet;
 /// register value is explored once. Keys can be checked separately, because linearizability is
 /// local (Herlihy and Wing, 1990).
 ///
-/// Each value is written once, which reduces the search. An operation that only reads the current
-/// value comes next. A value is not replaced before every operation that read it. An operation of
-/// unknown outcome took effect if its value was read. Otherwise it may have happened at any time
-/// after its call or never, and it is omitted unless the next operation shows what the register
-/// held.
+/// Each value is written only once, which allows these shortcuts in the search. An operation that
+/// only reads the current value is always placed next. A value is not replaced before every
+/// operation that read it has been placed. An operation of unknown outcome took effect if its value
+/// was read. Otherwise it may have happened at any time after its call or never, and it is omitted
+/// unless the next operation shows what the register held.
 public final class RegisterSearch {
   public enum Finding {
     /// A linearization exists.
@@ -33,20 +33,20 @@ public final class RegisterSearch {
     UNDECIDED
   }
 
-  /// A search state: the completed operations, the value, and whether the next operation must show
-  /// the value.
+  /// A state of the search: the operations that are placed already, the register's value, and
+  /// whether the next operation must show that value.
   private record State(BitSet done, String value, boolean mustTell) {}
 
   /// A choice point of the search.
   private static final class Choice {
     final String value;
 
-    /// The possible next operations in the order of the attempts.
+    /// The operations that may be placed next, in the order in which they are tried.
     final List<Integer> candidates;
 
     int next;
 
-    /// The current attempt.
+    /// The operation that is currently being tried at this choice point.
     int taken = -1;
 
     Choice(String value, List<Integer> candidates) {
@@ -59,7 +59,8 @@ public final class RegisterSearch {
   private final int steps;
   private final BitSet done = new BitSet();
 
-  /// The completed operations, sorted by call and by end.
+  /// The answered operations, sorted by the time of their call. The next field has them sorted by
+  /// their end.
   private final List<Integer> byCall = new ArrayList<>();
 
   private final List<Integer> byEnd;
@@ -70,7 +71,7 @@ public final class RegisterSearch {
   /// The values that any operation read or may have read.
   private final Set<String> seen = new TreeSet<>();
 
-  /// The number of pending operations that read each value.
+  /// For each value, the number of operations that read it and are not placed yet.
   private final Map<String, Integer> toSee = new LinkedHashMap<>();
 
   private RegisterSearch(List<RegisterOp> ops, int steps) {
@@ -89,6 +90,8 @@ public final class RegisterSearch {
     }
   }
 
+  /// Searches for a linearization of the operations on one register.
+  ///
   /// @param ops the operations in the order of their calls
   /// @param most maximum number of operations to check; later ones are ignored
   /// @param steps maximum number of choices
@@ -96,8 +99,9 @@ public final class RegisterSearch {
     return new RegisterSearch(seenOnes(firstOf(ops, most)), steps).search();
   }
 
-  /// A prefix of a linearizable history is linearizable. Operations that had not ended become
-  /// operations of unknown outcome.
+  /// Cuts a history off after `most` operations, which is sound because a prefix of a linearizable
+  /// history is linearizable. Writes that had not ended by then become operations of unknown
+  /// outcome.
   private static List<RegisterOp> firstOf(List<RegisterOp> ops, int most) {
     if (ops.size() <= most) {
       return ops;
@@ -114,7 +118,8 @@ public final class RegisterSearch {
     return first;
   }
 
-  /// An operation whose value was read took effect before that read.
+  /// Gives an end to each write of unknown outcome whose value was read, because such a write took
+  /// effect before that read.
   private static List<RegisterOp> seenOnes(List<RegisterOp> ops) {
     var all = new ArrayList<>(ops);
     var seenBy = new LinkedHashMap<String, Long>();

@@ -62,7 +62,7 @@ public final class RevisionCheck {
     verify(history, new WatchHistory(), coverage);
   }
 
-  /// Also checks the events of watchers that observe everything.
+  /// Verifies the history, and also checks it against the events of watchers that observe all keys.
   public static void verify(KvHistory history, WatchHistory watched, Coverage coverage) {
     new RevisionCheck(history, watched.changes(), coverage).verify();
   }
@@ -108,7 +108,8 @@ public final class RevisionCheck {
     checkHoles();
   }
 
-  /// Events must match the puts, and the revision of an answered put must show its value.
+  /// Checks that the watch events match the puts, and that the events at the revision of an
+  /// answered put show its value.
   private void checkEvents() {
     watched.values().stream()
         .flatMap(List::stream)
@@ -226,8 +227,8 @@ public final class RevisionCheck {
     }
   }
 
-  /// A call must not precede another that ended before it began (C7), and a write must have a new
-  /// revision (C13).
+  /// Checks that revisions respect real time. A call must not be ordered before another that ended
+  /// before it began (C7), and a write must have a new revision (C13).
   private void checkRealTime() {
     for (var call : calls) {
       var answer = call.answer();
@@ -248,7 +249,7 @@ public final class RevisionCheck {
     }
   }
 
-  /// A read sees at least what its consistency level promises (C17).
+  /// Checks that each read sees at least what its consistency level promises (C17).
   private void checkLevels() {
     for (var call : calls) {
       var answer = call.answer();
@@ -270,8 +271,8 @@ public final class RevisionCheck {
     }
   }
 
-  /// The revision of one run of a node never decreases (C2). Forwarded calls are left out, because
-  /// they show the revisions of other nodes.
+  /// Checks that the revisions in a node's answers never decrease while its process runs (C2).
+  /// Forwarded calls are left out, because they show the revisions of other nodes.
   private void checkRuns() {
     var byLife = new TreeMap<Integer, List<Call>>();
     for (var call : calls) {
@@ -299,7 +300,8 @@ public final class RevisionCheck {
     return entry == null || entry.getValue().value == null ? null : entry.getValue();
   }
 
-  /// Whether an unknown write may have changed the key between two revisions, excluding the first.
+  /// Whether a write of unknown outcome may have changed the key at a revision above `after`, up to
+  /// and including `upTo`.
   boolean unknownWriteExplains(String key, long after, long upTo) {
     for (var call : unseen) {
       if (call.request.mayWrite(key) && couldBe(call, after, upTo)) {
@@ -309,12 +311,13 @@ public final class RevisionCheck {
     return false;
   }
 
-  /// A write has a higher revision than all responses before its call.
+  /// Whether a write of unknown outcome may have taken effect at a revision above `after`, up to
+  /// and including `upTo`. Its revision must be higher than those of all responses before its call.
   private boolean couldBe(Call unknown, long after, long upTo) {
     return hasHole(Math.max(after, times.knownBefore(unknown.call)), upTo);
   }
 
-  /// Whether a revision without a known write exists between the two, excluding the first.
+  /// Whether some revision above `after`, up to and including `upTo`, has no known write.
   private boolean hasHole(long after, long upTo) {
     long first = Math.max(after, RevisionTimes.EMPTY);
     return upTo > first && writes.subMap(first, false, upTo, true).size() < upTo - first;
@@ -326,8 +329,8 @@ public final class RevisionCheck {
     return call.request.mayWrite() || call.request.mayBeStale() ? "C5" : "C7";
   }
 
-  /// A missing key was deleted. Without a known deletion, a call of unknown outcome must explain
-  /// it, and each such call deletes a key once.
+  /// Checks that each key that a call found missing was deleted. Without a known deletion, a call
+  /// of unknown outcome must explain the absence, and each such call deletes a key only once.
   private void checkAbsences() {
     versions.forEach((key, of) -> {
       var gaps = new ArrayList<KeyVersion>();
@@ -353,7 +356,8 @@ public final class RevisionCheck {
     });
   }
 
-  /// Assigns a deletion to a gap, and reassigns others if necessary (Kuhn's matching).
+  /// Assigns a deletion of unknown outcome to an unexplained absence of a key, and reassigns other
+  /// deletions if necessary (Kuhn's matching).
   private boolean explain(
       String key, KeyVersion gap, Map<Integer, KeyVersion> explains, Set<Integer> tried) {
     for (var call : unseen) {
@@ -373,7 +377,8 @@ public final class RevisionCheck {
     return false;
   }
 
-  /// Revisions have no gaps: each one without a known write needs a call of unknown outcome (C13).
+  /// Checks that the revisions have no gaps: each revision without a known write must be explained
+  /// by a call of unknown outcome (C13).
   private void checkHoles() {
     long greatest = Math.max(times.greatest(), writes.isEmpty() ? 0 : writes.lastKey());
     var from = new ArrayList<Long>();

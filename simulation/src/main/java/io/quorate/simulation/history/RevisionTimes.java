@@ -10,7 +10,8 @@ final class RevisionTimes {
   /// The revision of an empty store.
   static final long EMPTY = 1;
 
-  /// The ends of answered calls in order, with the highest revision so far.
+  /// The end times of the answered calls, in ascending order. The next field has the highest
+  /// revision that was received up to each of them.
   private final long[] ends;
 
   private final long[] greatestSoFar;

@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What clients learn about the writes of their sessions (C6). Each session has a key of its own,
-/// and each write puts its own value. So every version of a key shows which write took effect.
+/// Records and verifies what clients learn about the writes of their sessions (C6). Each session
+/// has a key of its own, and each write puts its own value. So every version of a key shows which
+/// write took effect.
 public final class SessionHistory {
   /// The revision of each write that took effect, by value.
   private final Map<String, Long> effects = new TreeMap<>();
@@ -21,7 +22,8 @@ public final class SessionHistory {
   /// The keys of ended sessions, each with the revision of a read after the end.
   private final Map<String, Long> ended = new TreeMap<>();
 
-  /// A value was read, or its write was answered.
+  /// Records that a write took effect at a revision, as a read of its value or its answer has
+  /// shown.
   public void onEffect(String key, String value, long revision) {
     check(!cancelled.contains(value), "C6", "write %s took effect after it was cancelled", value);
     long end = ended.getOrDefault(key, Long.MAX_VALUE);
@@ -36,9 +38,10 @@ public final class SessionHistory {
         revision);
   }
 
-  /// A write got its final answer.
+  /// Records the final answer to a write, and checks that it equals any earlier answer to the same
+  /// write.
   ///
-  /// @param answer everything in it that must not change when the write is repeated
+  /// @param answer everything in the answer that must not change when the write is repeated
   public void onAnswer(String value, String answer) {
     var other = answers.putIfAbsent(value, answer);
     check(
@@ -50,15 +53,16 @@ public final class SessionHistory {
         answer);
   }
 
-  /// A write was cancelled before it had taken effect.
+  /// Records that a write was cancelled, and checks that it had not taken effect.
   public void onCancelled(String value) {
     check(!effects.containsKey(value), "C6", "write %s took effect, but was cancelled", value);
     cancelled.add(value);
   }
 
-  /// A session has ended.
+  /// Records that a session has ended.
   ///
-  /// @param revision of a linearizable read that began after its client knew that
+  /// @param revision the revision of a linearizable read that began after the client knew of the
+  ///   end
   public void onEnd(String key, long revision) {
     ended.merge(key, revision, Math::min);
   }

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 /// Records transactions that read lists and append to them, and verifies that they are strictly
 /// serializable (T1, T2, T6).
 ///
-/// Each append is unique, so the final lists show the order of all writes of a key. With it, every
-/// read shows which transactions come before and after it. Together with real time, these
-/// dependencies must not form a cycle. This finds lost updates, write skew and partial reads
-/// (anomalies G0, G1, G-single and G2).
+/// Each append is unique, so the final lists show the order of all writes of a key. Given that
+/// order, every read shows which transactions come before and after the reading transaction.
+/// Together with real time, these dependencies must not form a cycle. This finds lost updates,
+/// write skew and partial reads (anomalies G0, G1, G-single and G2).
 public final class TransactionHistory {
   private enum State {
     UNKNOWN,
@@ -24,7 +24,7 @@ public final class TransactionHistory {
     ABORTED
   }
 
-  /// A transaction. Its number is what it appends.
+  /// A recorded transaction. The value that it appends to lists is its own number.
   public static final class Entry {
     private final int number;
     private final long begun;
@@ -46,12 +46,14 @@ public final class TransactionHistory {
       reads.put(key, List.copyOf(list));
     }
 
-    /// The transaction will append its number to a list that it has read.
+    /// Records that the transaction will append its number to a list that it has read.
     public void onAppend(String key) {
       appends.add(key);
     }
 
-    /// @param now the true time at which the client hears it
+    /// Records that the transaction has committed.
+    ///
+    /// @param now the true time at which the client learns of the commit
     public void onCommitted(long now) {
       state = State.COMMITTED;
       ended = now;
@@ -69,6 +71,8 @@ public final class TransactionHistory {
 
   private final List<Entry> entries = new ArrayList<>();
 
+  /// Records that a transaction begins, and returns it.
+  ///
   /// @param now the true time before the transaction's first request
   public Entry begin(long now) {
     var entry = new Entry(entries.size() + 1, now);
@@ -76,6 +80,8 @@ public final class TransactionHistory {
     return entry;
   }
 
+  /// Verifies that the recorded transactions are strictly serializable.
+  ///
   /// @param last the final lists by key
   public void verify(Map<String, List<Integer>> last) {
     last.forEach((key, list) ->
@@ -132,8 +138,9 @@ public final class TransactionHistory {
         entry);
   }
 
-  /// The dependencies. Each transaction is a node, and so is each moment at which one ended. The
-  /// moments form a chain, so that real time needs few edges.
+  /// The graph of dependencies between transactions. Each transaction is a node, and so is each
+  /// moment at which a transaction ended. The moments form a chain, so that the real-time order
+  /// needs few edges.
   private static final class Graph {
     private final List<Entry> entries;
     private final Map<Integer, Integer> nodes = new TreeMap<>();
@@ -206,7 +213,8 @@ public final class TransactionHistory {
       }
     }
 
-    /// Removes nodes without predecessors until none is left.
+    /// Checks that the dependency graph has no cycle, by removing nodes without predecessors until
+    /// no such node is left.
     void requireNoCycle() {
       var predecessors = new int[edges.size()];
       edges.forEach(next -> next.forEach(to -> predecessors[to]++));
@@ -232,7 +240,8 @@ public final class TransactionHistory {
       }
     }
 
-    /// Follows predecessors that were not removed until one comes up twice.
+    /// Finds a cycle of transactions for the error message. It walks backwards through the nodes
+    /// that [#requireNoCycle] could not remove, until a node comes up twice.
     private List<Entry> cycle(int[] predecessors) {
       var before = new int[edges.size()];
       int node = -1;

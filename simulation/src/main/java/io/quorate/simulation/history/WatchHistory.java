@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Some watchers observe everything. Their common events are the reference for all others.
 public final class WatchHistory {
-  /// One change.
+  /// One change of a key, as a watcher receives it.
   ///
   /// @param value null: the key was deleted
   /// @param previous the previous value; null if there was none or it was not requested
@@ -30,7 +30,7 @@ public final class WatchHistory {
 
   /// The filter of a watch.
   ///
-  /// @param keys null: all
+  /// @param keys the watched keys; null for all keys
   /// @param previous whether events include previous values
   public record Filter(@Nullable Keys keys, boolean puts, boolean deletes, boolean previous) {
     public static final Filter EVERYTHING = new Filter(null, true, true, true);
@@ -46,7 +46,8 @@ public final class WatchHistory {
     private final List<KeyEvent> shown = new ArrayList<>();
     private long from;
 
-    /// The revision up to which the watch is complete, by a progress notification or a later event.
+    /// The revision up to which the watcher has received all its events, as a progress notification
+    /// or a later event has shown.
     private long complete;
 
     private Watcher(Filter subject, long from) {
@@ -59,7 +60,7 @@ public final class WatchHistory {
       complete = first - 1;
     }
 
-    /// The next start revision.
+    /// Returns the revision at which the watch starts if it is opened again.
     public long next() {
       return complete + 1;
     }
@@ -126,7 +127,8 @@ public final class WatchHistory {
   /// The reference events by revision.
   private final TreeMap<Long, List<KeyEvent>> truth = new TreeMap<>();
 
-  /// Revisions of possible compactions, before which previous values may be missing.
+  /// The revisions at which clients have asked for a compaction. Previous values from before such a
+  /// revision may be missing.
   private final TreeSet<Long> compactions = new TreeSet<>();
 
   private boolean isAnyCompactionPossible;
@@ -142,7 +144,7 @@ public final class WatchHistory {
     compactions.add(revision);
   }
 
-  /// The nodes compact by themselves, at revisions that no client knows.
+  /// Tells the check that the nodes compact by themselves, at revisions that no client knows.
   public void allowAnyCompaction() {
     isAnyCompactionPossible = true;
   }
@@ -156,7 +158,7 @@ public final class WatchHistory {
     return truth;
   }
 
-  /// Throws if the events are not valid.
+  /// Throws if the events that the watchers have received are not valid.
   public void verify() {
     watchers.stream().distinct().forEach(Watcher::verifyLater);
     watchers.clear();
@@ -167,7 +169,7 @@ public final class WatchHistory {
     spans.forEach(this::verify);
   }
 
-  /// Watchers that observe everything must agree.
+  /// Checks that all watchers that observe everything have received the same events.
   private void checkAgreement(Span span) {
     var seen = new TreeMap<Long, List<KeyEvent>>();
     for (var change : span.shown) {
@@ -188,7 +190,7 @@ public final class WatchHistory {
     }
   }
 
-  /// Whether two events are equal, except for previous values that a compaction removed.
+  /// Whether two lists of events are equal, except for previous values that a compaction removed.
   private boolean isSameEvent(List<KeyEvent> some, List<KeyEvent> others) {
     if (some.size() != others.size()) {
       return false;
@@ -206,7 +208,8 @@ public final class WatchHistory {
         || (mayBeCompactedAt(one.revision) && one.alone().equals(other.alone()));
   }
 
-  /// A previous value must be the last value of the key, where that is known.
+  /// Checks that the previous value in each event is the key's last value before that event, where
+  /// that value is known.
   private void checkPreviousValues() {
     var values = new TreeMap<String, @Nullable String>();
     boolean whole = true;

@@ -2,8 +2,11 @@ package io.quorate.simulation.lab;
 
 import io.quorate.services.rpc.Consistency;
 
-/// Something that a user does to a run. Nodes are numbered from 0.
+/// An action with which the user of the lab intervenes in a simulation run. Nodes are numbered from
+/// 0.
 public sealed interface Action {
+  /// An action, and the time at which it happens.
+  ///
   /// @param at microseconds since the beginning; the action follows all events up to then
   record Timed(long at, Action action) {}
 
@@ -15,7 +18,7 @@ public sealed interface Action {
 
   record Restart(int node) implements Action {}
 
-  /// Gives a node a tenth of its CPU time.
+  /// Slows a node down to a tenth of its CPU time.
   record Slow(int node) implements Action {}
 
   /// Gives a node its whole CPU time again.

@@ -42,7 +42,7 @@ final class Clients {
       Parser<R> parser,
       Function<R, String> answer) {
 
-    /// The same for another group than `default`.
+    /// Returns a copy of this request that goes to the named group instead of `default`.
     Request<R> in(String group) {
       return new Request<>(
           text + " in " + group, method, metadata.in(group), message, parser, answer);
@@ -88,7 +88,8 @@ final class Clients {
     return waiting.stream().allMatch(PUT::equals) ? Demand.PUTS : Demand.ANY;
   }
 
-  /// The answer to the latest request of a client, even if it is an error; empty while it waits.
+  /// Returns the answer to the latest request of a client, even if it is an error. The result is
+  /// empty while the client still waits.
   String answerTo(String client) {
     return latest(client).map(Call::answer).orElse("");
   }
@@ -98,7 +99,7 @@ final class Clients {
     return latest(client).filter(Call::isOk).isPresent();
   }
 
-  /// The one-way delays that the latest request of a client took.
+  /// Returns how long the latest request of a client took, as a number of one-way network delays.
   long delaysOf(String client) {
     var call = latest(client).orElseThrow();
     return Math.round((call.ends() - call.at()) * 1_000.0 / LabCluster.DELAY);
@@ -108,7 +109,8 @@ final class Clients {
     return calls.reversed().stream().filter(call -> call.client().equals(client)).findFirst();
   }
 
-  /// Asks for the highest revision of the group `default` that a put or get has returned.
+  /// Returns the sequential consistency level, which asks for at least the highest revision of the
+  /// group `default` that a put or get has returned.
   Consistency sequential() {
     return new Consistency(Consistency.Level.SEQUENTIAL, seenRevision, 0);
   }
@@ -117,7 +119,7 @@ final class Clients {
     return put(key, value, response -> "stored");
   }
 
-  /// A put whose answer names its revision.
+  /// Returns a put request whose answer is described with its revision.
   static Request<PutResponse> putForRevision(String key, String value) {
     return put(key, value, response -> "stored at revision " + response.getHeader().getRevision());
   }
@@ -162,7 +164,8 @@ final class Clients {
     };
   }
 
-  /// The texts of errors are etcd's, and are meant for programs.
+  /// Describes an error for the lab's user. The original texts of errors are etcd's, and are meant
+  /// for programs.
   private static String describe(RpcError error) {
     return switch (error.reason()) {
       case TIMED_OUT, TIMED_OUT_AT_LEADER_CHANGE, TIMED_OUT_DISCONNECTED -> "no answer in time";
@@ -197,6 +200,8 @@ final class Clients {
     send(client, node, request, response -> {});
   }
 
+  /// Sends a client's request to a node, and records it with its answer.
+  ///
   /// @param then takes the response if the call succeeds
   <R> void send(String client, int node, Request<R> request, Consumer<R> then) {
     var call = new OpenCall<>(client, node, request, then);

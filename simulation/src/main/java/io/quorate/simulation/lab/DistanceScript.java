@@ -69,7 +69,8 @@ final class DistanceScript {
                 .formatted(clients.delaysOf("B")));
   }
 
-  /// Turns the picture to the group with local reads, and draws how long each node waits.
+  /// Switches the display to the group with local reads, and shows how long each node waits before
+  /// it applies a write.
   private static void showLocalReads(Stage stage) {
     stage.recorder.focusOn(CONFIG_NUMBER);
     var decidedAt = new TreeMap<Integer, Long>();
@@ -79,6 +80,9 @@ final class DistanceScript {
         () -> stage.nodes().map(node -> waitOf(stage, node, decidedAt)).toList());
   }
 
+  /// Returns the field of the scene's board that shows whether a node still waits to apply the
+  /// write y=2.
+  ///
   /// @param decidedAt when each node has learnt that y=2 is decided; this call adds to it
   private static Field waitOf(Stage stage, int node, Map<Integer, Long> decidedAt) {
     var name = Names.of(node);

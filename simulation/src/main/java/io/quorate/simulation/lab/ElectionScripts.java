@@ -96,7 +96,8 @@ final class ElectionScripts {
     };
   }
 
-  /// The candidates must not reach each other, because one would give the other a head start.
+  /// Writes the scene about a split vote. The link between the two candidates is cut, because
+  /// otherwise one would give the other a head start.
   static void splitVote(Stage stage) {
     stage
         .script
@@ -137,7 +138,8 @@ final class ElectionScripts {
                 + " second split unlikely.");
   }
 
-  /// The notes are at fixed times, because the page plays the run of a mutant beside this one, on
+  /// Writes the scene about a Raft voter that must check the candidate's log. Its notes are at
+  /// fixed times, because the page plays the run of a deliberately broken protocol beside it, on
   /// the same clock.
   static void vote(Stage stage) {
     var clients = stage.clients;

@@ -30,6 +30,8 @@ import java.util.function.Predicate;
 final class EntryFormatter {
   private static final int MAX_CHARACTERS = 32;
 
+  /// The text that describes a log entry.
+  ///
   /// @param isInternal whether the cluster wrote the entry for itself
   record Label(String text, boolean isInternal) {}
 
@@ -38,12 +40,16 @@ final class EntryFormatter {
 
   private final BooleanSupplier isPreparing;
 
+  /// Creates the formatter for the entries of one run.
+  ///
   /// @param isPreparing whether a scene is being set up. Its entries then count as internal
   EntryFormatter(BooleanSupplier isPreparing) {
     this.isPreparing = isPreparing;
   }
 
-  /// @param isEarlier whether an earlier entry of the same log has a text
+  /// Returns the label of a log entry with this payload.
+  ///
+  /// @param isEarlier tests whether an earlier entry of the same log has a given text
   Label of(Payload payload, Predicate<String> isEarlier) {
     return switch (payload) {
       case Payload.NoOp() -> new Label("no-op", true);
@@ -53,7 +59,8 @@ final class EntryFormatter {
     };
   }
 
-  /// A batch with commands of clients is named after these alone.
+  /// Returns the label of a batch. If the batch contains commands of clients, the label names only
+  /// those, and leaves out internal commands.
   private Label ofBatch(Bytes batch, Predicate<String> isEarlier) {
     var commands = new ArrayList<Command>();
     try {
@@ -109,7 +116,8 @@ final class EntryFormatter {
     };
   }
 
-  /// Splits the label into words. Some labels are etcd's names, which would mean little here.
+  /// Returns a short text for a type of command, usually by splitting its label into words. Some
+  /// labels are etcd's names, which would mean little in the lab, so they are replaced.
   private static String of(CommandType type) {
     return switch (type.label()) {
       case "Compaction" -> "compact";

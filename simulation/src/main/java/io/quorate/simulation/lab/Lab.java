@@ -8,7 +8,8 @@ import java.util.List;
 
 /// Executes and records the runs of the lab.
 public final class Lab {
-  /// The most steps in one recording of a seed, which keeps it at a few megabytes.
+  /// The maximum number of protocol steps in one recording of a seed, which keeps the recording at
+  /// a few megabytes.
   private static final int MAX_STEPS = 20_000;
 
   private static final long MICROSECOND = 1_000;
@@ -17,7 +18,7 @@ public final class Lab {
   ///
   /// @param until the length of the run in microseconds
   public record Setup(Scene scene, long seed, int nodes, List<Action.Timed> actions, long until) {
-    /// A scene as it is.
+    /// Returns the default setup of a scene, without any actions of the user.
     public static Setup of(Scene scene) {
       return new Setup(scene, 1, scene.nodes(), List.of(), scene.millis() * 1_000L);
     }
@@ -25,14 +26,14 @@ public final class Lab {
 
   private Lab() {}
 
-  /// Runs a scene. A run with further actions is the same up to the first of them. From there on it
-  /// has no notes, because they may no longer be true.
+  /// Runs a scene with the user's actions. Up to the first action, the run is the same as without
+  /// any. From there on it has no explanatory notes, because they may no longer be true.
   public static Recording run(Setup setup, String protocol) {
     return run(setup, protocol, true);
   }
 
-  /// Runs a scene as it is, and continues where an invariant is violated. With a mutant, this shows
-  /// what the violation does to the data.
+  /// Runs a scene with its default setup, and continues even if an invariant is violated. With a
+  /// deliberately broken protocol, this shows what the violation does to the data.
   public static Recording runUnchecked(Scene scene) {
     return run(Setup.of(scene), scene.protocols().getFirst(), false);
   }

@@ -25,14 +25,16 @@ public final class LabCluster extends NumberedCluster {
   /// The one-way delay between any two nodes.
   public static final long DELAY = 10_000_000;
 
-  /// Short enough that latencies are whole numbers of delays.
+  /// The duration of a disk flush. It is short enough that latencies are whole numbers of network
+  /// delays.
   private static final long FLUSH = 50_000;
 
-  /// The round trip that the nodes measure. The delay only stretches the picture, so they act as in
-  /// one room, where the protocols run as in their papers.
+  /// The longest round-trip time that the nodes can measure. The network's real delay only slows
+  /// the animation down, so the nodes act as if they were in one room, where the protocols run as
+  /// in their papers.
   private static final long NEAR = 2_000_000;
 
-  /// No election timer runs longer.
+  /// The longest time that any election timer runs.
   static final long LONGEST_TIMER = 2 * Self.Timing.DEFAULT.electionNanos();
 
   private static final long THROTTLE_PERIOD = 200_000_000;
@@ -74,12 +76,14 @@ public final class LabCluster extends NumberedCluster {
     }
   }
 
-  /// Lets the nodes find out how far apart they are.
+  /// Lets the nodes measure their true round-trip times, so that they find out how far apart they
+  /// are.
   void revealDistances() {
     world.network().measureAtMost(Long.MAX_VALUE);
   }
 
-  /// Gives a node a tenth of its CPU time, and lets the nodes measure their lags from now on.
+  /// Slows a node down to a tenth of its CPU time, and lets the nodes measure their lags from now
+  /// on.
   void throttle(int node) {
     world.network().showLags(true);
     throttles.computeIfAbsent(node, _ -> world.host(node).throttle(THROTTLE_PERIOD));
@@ -95,12 +99,13 @@ public final class LabCluster extends NumberedCluster {
 
   /// Adds a delay to the messages from one node to another.
   ///
-  /// @return ends the delay for messages that are sent later
+  /// @return an action that ends the delay for messages that are sent later
   Runnable slow(int from, int to, long nanos) {
     return world.network().slow(world.host(from).id(), world.host(to).id(), nanos);
   }
 
-  /// The stores of a node by the number of their group; none unless it serves clients.
+  /// Returns the stores of a node by the number of their group. There are none unless the node
+  /// serves clients.
   Map<Integer, KvStore> stores(int node) {
     var host = world.host(node);
     return host.takesCalls() ? caller.machines().all(host) : Collections.emptyMap();

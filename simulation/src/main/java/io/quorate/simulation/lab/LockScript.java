@@ -24,26 +24,29 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Two clients share a lock. The first is paused while it holds it.
+/// The lab's scenes in which two clients share a lock. The first client is paused while it holds
+/// the lock.
 final class LockScript {
   private static final String KEY = "owner";
   private static final String STOPPED = "stopped by the fence";
 
-  /// A client with its lease and its token.
+  /// A client that contends for the lock, with its lease and its fencing token.
   private static final class Contender {
     final String name;
     final int node;
     final int ttl;
 
-    /// The key of its place in the queue ends with this number in hexadecimal.
+    /// The id of the client's lease. The client's key in the lock's queue ends with this number in
+    /// hexadecimal.
     final long lease;
 
     ByteString key = ByteString.EMPTY;
 
-    /// The create revision of its key; 0 until it holds the lock.
+    /// The client's fencing token, which is the create revision of its key; 0 until it holds the
+    /// lock.
     long token;
 
-    /// When it got its lease, in microseconds.
+    /// The time at which the client got its lease, in microseconds.
     long grantedAt;
 
     Contender(String name, int node, int ttl) {
@@ -111,8 +114,8 @@ final class LockScript {
                 + " receiver of a write can, by checking the token. That check is the fence.");
   }
 
-  /// The notes are at fixed times, because the page plays the run of a mutant beside this one, on
-  /// the same clock.
+  /// Writes the scene about a lock without fencing. Its notes are at fixed times, because the page
+  /// plays the run of a deliberately broken implementation beside it, on the same clock.
   void noFence() {
     stage
         .script
@@ -242,7 +245,8 @@ final class LockScript {
         found -> found.getKvsList().forEach(kv -> client.token = kv.getCreateRevision()));
   }
 
-  /// A guarded write: it takes effect only while the holder's key exists.
+  /// Sends a write that is guarded by the lock, so that it takes effect only while the holder's key
+  /// exists.
   private void write(Contender holder, String value) {
     var fence =
         Compare.newBuilder()

@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/// Lists the fields of a message, each as `name: value`. It leaves out those that only match an
-/// answer to its request.
+/// Lists the fields of a message, each as `name: value`. It leaves out the fields that only serve
+/// to match an answer to its request.
 final class MessageFields {
-  /// A message of a busy seed has more entries than anyone would read.
+  /// The maximum number of items that a field lists. A message in a busy simulation has more
+  /// entries than anyone would read.
   private static final int MAX_ITEMS = 4;
 
   private final Names names;
@@ -181,6 +182,8 @@ final class MessageFields {
     return "%s (%s)".formatted(describe("slot", proposal.entry()), ballot);
   }
 
+  /// Describes a log entry by its content and its index.
+  ///
   /// @param place the protocol's word for a position in the log
   private String describe(String place, Entry entry) {
     return "%s at %s %s".formatted(text(entry), place, entry.index());

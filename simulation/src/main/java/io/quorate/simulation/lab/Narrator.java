@@ -20,14 +20,15 @@ import java.util.Set;
 
 /// Explains one step of a protocol machine in words, from its inputs and effects.
 final class Narrator {
-  /// A busy step of a seed has more clauses than anyone would read.
+  /// The maximum number of clauses that describe one step. A step in a busy simulation has more
+  /// than anyone would read.
   private static final int MAX_CLAUSES = 9;
 
   private static final int CLAUSES_PER_SENTENCE = 2;
 
-  /// A step of a protocol machine.
+  /// The facts about one step of a protocol machine, from which its description is written.
   ///
-  /// @param undecided the entries of clients that were undecided before it
+  /// @param undecided the entries of clients that were undecided before the step
   record Facts(
       Status before,
       List<ReplicaView.Held> undecided,
@@ -43,13 +44,16 @@ final class Narrator {
   private final List<String> causes = new ArrayList<>();
   private final Set<String> changes = new LinkedHashSet<>();
 
-  /// The names of the other nodes, by the name of a message or by the words for sending it.
+  /// For each name of a received message, the nodes that sent it. The next field maps the words for
+  /// sending a message to the nodes that get it.
   private final Map<String, List<String>> received = new LinkedHashMap<>();
 
   private final Map<String, List<String>> sent = new LinkedHashMap<>();
   private boolean hasOwnMessage;
 
-  /// @param replica its state after the step
+  /// Collects the clauses that describe one step.
+  ///
+  /// @param replica the replica's state after the step
   /// @param hasProposersOnly whether the scene shows Paxos for one value, which has no leader
   Narrator(Names names, ReplicaView replica, Facts facts, boolean hasProposersOnly) {
     this.names = names;
@@ -83,7 +87,8 @@ final class Narrator {
         && facts.emissions.stream().noneMatch(Emission.Reported.class::isInstance);
   }
 
-  /// A follower hears from other nodes than its leader only in an election.
+  /// Whether an input is routine, and not part of an election. A follower hears from nodes other
+  /// than its leader only in an election.
   private boolean isRoutine(Input input) {
     return switch (input) {
       case Input.Received(var from, var _) ->
@@ -145,8 +150,8 @@ final class Narrator {
         : "which needs no answer";
   }
 
-  /// Words the cause of an election event. Some causes get their own words here, because their
-  /// usual text is written for the log of a node, and in the same terms for all protocols.
+  /// Puts the cause of an election event into words. Some causes get their own words here, because
+  /// their usual text is written for the log of a node, and in the same terms for all protocols.
   private String reason(ElectionEvent.Cause cause) {
     var subject = Names.of(replica.node);
     if (cause.reason() == ElectionEvent.Reason.VOTED && words instanceof PaxosFormatter) {

@@ -6,7 +6,7 @@ import io.quorate.consensus.paxos.Ballot;
 import io.quorate.consensus.paxos.PaxosMessage;
 import java.util.List;
 
-/// The terms of Multi-Paxos.
+/// The vocabulary in which the lab describes Multi-Paxos.
 record PaxosFormatter() implements Vocabulary {
   @Override
   public String title() {

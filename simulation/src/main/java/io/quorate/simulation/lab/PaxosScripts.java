@@ -15,8 +15,8 @@ final class PaxosScripts {
 
   private PaxosScripts() {}
 
-  /// Leaves the cluster without a leader, and with fresh timers. n1 and n3 reach only n2, and each
-  /// has a client that waits.
+  /// Begins a scene in which two proposers compete. It leaves the cluster without a leader, and
+  /// with fresh timers. n1 and n3 reach only n2, and each has a client that waits.
   private static Script race(Stage stage) {
     return stage
         .script
@@ -80,7 +80,8 @@ final class PaxosScripts {
         .note(
             "The slow proposal of red arrives at last. n2 keeps its promise, and refuses the lower"
                 + " ballot with a “Nack”.")
-        // The jumps of its clock make n3 look overloaded, so n2 waits two election timeouts for it.
+        // The next action comes late, because the jumps of its clock make n3 look overloaded, so
+        // that n2 waits two election timeouts for it.
         .at(2_112)
         .then(() -> stage.cluster.expireTimer(N1))
         .until(() -> stage.sends(N1, PREPARE))
@@ -102,9 +103,9 @@ final class PaxosScripts {
                 + " slot, so n1 and n2 have applied it after blue.");
   }
 
-  /// The notes are at fixed times, because the page plays the run of a mutant beside this one, on
-  /// the same clock. The mutant's run must end before n2 learns of both values, because an
-  /// assertion then stops the node.
+  /// Writes the scene about a broken promise in Paxos. Its notes are at fixed times, because the
+  /// page plays the run of a deliberately broken protocol beside it, on the same clock. That run
+  /// must end before n2 learns of both values, because an assertion then stops the node.
   static void promise(Stage stage) {
     var clients = stage.clients;
     race(stage)

@@ -8,8 +8,8 @@ import static io.quorate.simulation.lab.Names.N5;
 import io.quorate.node.settings.Protocols;
 import java.util.List;
 
-/// The scenes about the choice of a protocol. Comparisons act at fixed times, and address nodes by
-/// their role where the protocols may elect different ones.
+/// The scenes about the choice of a protocol. Scenes that compare protocols act at fixed times, and
+/// address nodes by their role wherever the protocols may elect different leaders.
 final class ProtocolScripts {
   private static final long CRASH_MILLIS = 300;
 

@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 /// acknowledgements of each entry of a client. A count continues beyond its quorum, until the next
 /// one begins.
 final class Quorums {
-  /// The answers to one replica in one term.
+  /// The votes and acknowledgements that one replica has collected in one term.
   private static final class Count {
     final long term;
     final Set<Integer> supporters = new TreeSet<>();
 
-    /// The nodes that hold each undecided position, and the position of `shown`.
+    /// The nodes that hold each undecided log position, and also those that hold the position of
+    /// the entry in `shown`.
     final TreeMap<Long, Set<Integer>> holders = new TreeMap<>();
 
-    /// The entry whose count was recorded last.
+    /// The entry whose count of acknowledgements was recorded last.
     ReplicaView.@Nullable Held shown;
 
     Count(long term) {
@@ -45,7 +46,9 @@ final class Quorums {
     this.names = names;
   }
 
-  /// @param replica its state after the step
+  /// Updates the counts of votes and acknowledgements after a step of a replica.
+  ///
+  /// @param replica the replica's state after the step
   void onStep(long at, ReplicaView replica, Status before, List<Input> inputs) {
     var leadership = replica.status().leadership();
     var count = counts.get(replica);
@@ -82,7 +85,7 @@ final class Quorums {
   }
 
   /// Records which nodes hold the oldest entry of a client that was undecided before this step. If
-  /// there is no such entry, the count of the previous one continues.
+  /// there is no such entry, the count for the previous entry continues.
   private void countHolders(
       long at, ReplicaView replica, Count count, long decided, List<Input> inputs) {
     var undecided = replica.ofClientsAfter(decided);
@@ -111,12 +114,14 @@ final class Quorums {
     }
   }
 
-  /// @param chosen the size in the era's options; 0 for a majority
+  /// Returns the number of voters that form a quorum.
+  ///
+  /// @param chosen the quorum size in the era's options; 0 for a majority
   private static int needed(ReplicaView replica, int chosen) {
     return chosen > 0 ? chosen : replica.era().voters().size() / 2 + 1;
   }
 
-  /// The replica counts nothing any more.
+  /// Ends a replica's current count of answers, and records that it shows none any more.
   void end(long at, ReplicaView replica) {
     counts.remove(replica);
     if (latest.remove(replica) != null) {

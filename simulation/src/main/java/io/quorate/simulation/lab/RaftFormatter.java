@@ -3,7 +3,7 @@ package io.quorate.simulation.lab;
 import io.quorate.consensus.Message;
 import io.quorate.consensus.raft.RaftMessage;
 
-/// The terms of Raft.
+/// The vocabulary in which the lab describes Raft.
 record RaftFormatter() implements Vocabulary {
   @Override
   public String title() {

@@ -59,6 +59,8 @@ final class Recorder implements Onlooker {
   private boolean hasBegun;
   private long frames;
 
+  /// Creates a recorder that keeps at most `maxSteps` steps.
+  ///
   /// @param origin the time of the world, in nanoseconds, that the recording calls 0
   /// @param from the time of the recording from which it keeps everything
   Recorder(long origin, long from, int maxSteps) {
@@ -78,7 +80,7 @@ final class Recorder implements Onlooker {
     demand = clients::demand;
   }
 
-  /// When a node that leads now has last become a leader.
+  /// Returns the time at which a node that leads now became the leader.
   long electedAt(int node) {
     return states.reversed().stream()
         .filter(state -> state.node() == node)
@@ -88,17 +90,20 @@ final class Recorder implements Onlooker {
         .orElseThrow();
   }
 
-  /// Marks the entries with this text as having changed nothing.
+  /// Marks the log entries with this text as refused, which means that they changed nothing.
   void onRefused(String entry) {
     refused.add(entry);
   }
 
+  /// Returns the view of a node's replica of a group.
+  ///
   /// @throws NullPointerException if the node has not started a replica of the group
   ReplicaView replica(int node, int group) {
     return requireNonNull(requireNonNull(replicas.get(group)).get(node));
   }
 
-  /// The time of the recording. It is rounded up, so no event is shown before it has happened.
+  /// Returns the current time of the recording, in microseconds. It is rounded up, so no event is
+  /// shown before it has happened.
   long now() {
     return micros(clock.getAsLong());
   }
@@ -118,9 +123,9 @@ final class Recorder implements Onlooker {
     return hasBegun && steps.size() < maxSteps;
   }
 
-  /// Adds a step.
+  /// Adds a step with its explanation to the recording.
   ///
-  /// @return its time
+  /// @return the time of the step
   long tell(Kind kind, int node, String text) {
     boolean isKept = isKeeping();
     long at = isKept && !steps.isEmpty() ? Math.max(now(), steps.getLast().at() + 1) : now();
@@ -170,7 +175,7 @@ final class Recorder implements Onlooker {
     slowdowns.add(new Recording.Slowdown(now(), node, isSlow));
   }
 
-  /// Lets the picture show the roles of this group from now on.
+  /// Makes the page show the nodes' roles in this group from now on.
   void focusOn(int group) {
     focuses.add(new Recording.Focus(now(), group));
   }

@@ -8,7 +8,7 @@ import java.util.List;
 /// @param protocol the protocol with which the run began
 /// @param from the time at which `steps`, `states`, `packets`, `timers` and `quorums` begin; the
 ///   other lists are whole
-/// @param to the time at which they end
+/// @param to the time at which those five lists end
 /// @param end the time at which the run ends
 /// @param violation the invariant that the run violated, with its description; otherwise empty
 /// @param marks the steps that are faults, notes or lessons, of the whole run
@@ -39,7 +39,7 @@ public record Recording(
   public record Group(int number, String name) {}
 
   public enum Kind {
-    /// A step of a protocol.
+    /// The kind of an ordinary step of a consensus protocol.
     PROTOCOL,
     /// A heartbeat, its answer, or a step that only repeats an earlier one.
     HEARTBEAT,
@@ -50,7 +50,7 @@ public record Recording(
     FAULT,
     /// A note of the scene for the viewer.
     NOTE,
-    /// The last note of a scene, which answers its question.
+    /// The last note of a scene, which answers the question with which the scene began.
     LESSON
   }
 
@@ -62,10 +62,10 @@ public record Recording(
   /// The state of a replica from a moment on.
   ///
   /// @param term the term, ballot or epoch with its name, such as `ballot 2.3`
-  /// @param vote what it has on disk for elections: the node that has its vote in Raft, the
-  ///   promised ballot in Paxos, or the accepted epoch in Zab; empty for nothing
-  /// @param leader the node that it takes for the leader; -1 for none
-  /// @param log the last entries that it holds, as positions in `entries`
+  /// @param vote what the replica has on disk for elections: the node that has its vote in Raft,
+  ///   the promised ballot in Paxos, or the accepted epoch in Zab; empty for nothing
+  /// @param leader the node that the replica takes for the leader; -1 for none
+  /// @param log the last entries that the replica holds, as positions in `entries`
   public record State(
       long at,
       int node,
@@ -79,21 +79,23 @@ public record Recording(
       long last,
       List<Integer> log) {}
 
-  /// @param term the term or ballot under which the replica took it, or its zxid; empty if it has
-  ///   learnt the value without one
-  /// @param isInternal whether the cluster wrote it for itself
+  /// An entry in the log of a replica, as the page shows it.
+  ///
+  /// @param term the term or ballot under which the replica took the entry, or its zxid; empty if
+  ///   the replica has learnt the value without one
+  /// @param isInternal whether the cluster wrote the entry for itself
   /// @param isRefused whether it is a guarded write whose client learnt that it changed nothing
   public record LogEntry(
       long index, String term, String text, boolean isInternal, boolean isRefused) {}
 
   /// A frame between two nodes.
   ///
-  /// @param id the same in each run that is the same up to this frame
-  /// @param ends when it lands, or is lost
-  /// @param due when it would land without a fault
+  /// @param id an id that is equal in all runs that are identical up to this frame
+  /// @param ends when the frame arrives, or is lost
+  /// @param due when the frame would arrive without a fault
   /// @param messages the names of its messages, with the most telling one first
-  /// @param fields the fields of each of these, each as `name: value`
-  /// @param heartbeats how many of these are heartbeats or their answers
+  /// @param fields the fields of each of these messages, each as `name: value`
+  /// @param heartbeats how many of these messages are heartbeats or their answers
   public record Packet(
       long id,
       long at,
@@ -106,19 +108,21 @@ public record Recording(
       List<List<String>> fields,
       int heartbeats) {}
 
-  /// A node starts or stops.
+  /// The event that a node starts or stops.
   public record Life(long at, int node, boolean isUp) {}
 
-  /// A node is slowed down, or gets its whole CPU time again. A restart changes neither.
+  /// The event that a node is slowed down, or gets its whole CPU time again. A restart does not
+  /// change whether a node is slow.
   public record Slowdown(long at, int node, boolean isSlow) {}
 
-  /// The notes are about this group from a moment on, so the picture shows its roles.
+  /// The event that the scene's notes turn to this group, so that the page shows the nodes' roles
+  /// in it from then on.
   public record Focus(long at, int group) {}
 
-  /// A link is cut or mended, in one direction.
+  /// The event that a network link is cut or mended, in one direction.
   public record Link(long at, int from, int to, boolean isCut) {}
 
-  /// The election timer of a replica is set.
+  /// The event that the election timer of a replica is set.
   ///
   /// @param due when it expires; -1 if the replica has none now
   public record Timer(long at, int node, int group, long due) {}
@@ -142,8 +146,10 @@ public record Recording(
   /// @param kind `lock`, or `phases` for fields that follow each other
   public record Board(long at, String kind, String title, List<Field> fields) {}
 
-  /// @param since the beginning of a time that runs out, such as the time of a lease
-  /// @param until its end; 0 if the field has no such time
+  /// One labelled value on a [Board].
+  ///
+  /// @param since the beginning of a period that runs out, such as the time of a lease
+  /// @param until the end of that period; 0 if the field has no such period
   public record Field(String label, String text, Tone tone, long since, long until) {
     Field(String label, String text, Tone tone) {
       this(label, text, tone, 0, 0);

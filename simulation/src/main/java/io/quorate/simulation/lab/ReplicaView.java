@@ -23,15 +23,19 @@ import org.jspecify.annotations.Nullable;
 
 /// The status of one replica and the end of its log, followed through the records that it journals.
 final class ReplicaView {
-  /// The number of entries that the page gets. It may hide the entries of the cluster itself.
+  /// The number of a log's last entries that the page gets. The page may hide the cluster's
+  /// internal entries among them.
   private static final int SHOWN = 14;
 
-  /// More are kept, because a truncation uncovers earlier ones.
+  /// The number of a log's last entries that this view keeps. That is more than the page shows,
+  /// because a truncation uncovers earlier entries.
   private static final int KEPT = 256;
 
   private static final String STARTING = "starting";
 
-  /// @param term see [Recording.LogEntry]
+  /// An entry that the replica holds, with its text for the page.
+  ///
+  /// @param term the entry's term, ballot or zxid; see [Recording.LogEntry]
   record Held(Entry entry, String term, EntryFormatter.Label label) {}
 
   final int node;
@@ -43,7 +47,8 @@ final class ReplicaView {
 
   private final Map<ReplicaId, Input.Suspicion> suspicions = new TreeMap<>();
 
-  /// The sentences about its steps since the last one that changed something.
+  /// The sentences that have described this replica's steps since the last step that changed
+  /// something.
   private final Set<String> told = new TreeSet<>();
 
   private final EntryFormatter entryWords;
@@ -54,7 +59,9 @@ final class ReplicaView {
   private Era era;
   private Status status = starting(0, 0);
 
-  /// @param decidedLog shared by the replicas of the group
+  /// Creates the view of a node's replica of a group.
+  ///
+  /// @param decidedLog the decided entries, which the views of all replicas of the group share
   ReplicaView(
       int node,
       int group,
@@ -80,7 +87,7 @@ final class ReplicaView {
     return status;
   }
 
-  /// Whether its protocol machine has reported a status since it started.
+  /// Whether the replica's protocol machine has reported a status since it started.
   boolean hasStepped() {
     return !status.role().equals(STARTING);
   }
@@ -90,7 +97,7 @@ final class ReplicaView {
     return leader != null && names.numberOf(leader) == node;
   }
 
-  /// Whether its next deadline is the deadline of its election timer.
+  /// Whether the replica's next deadline is that of its election timer.
   boolean awaitsLeader() {
     return status.leadership().leader() == null
         ? words().waitsForTimer(status.role())
@@ -101,7 +108,7 @@ final class ReplicaView {
     return Vocabulary.of(era.protocol());
   }
 
-  /// See [Recording.State].
+  /// Describes the vote or promise that the replica has on disk, as [Recording.State] shows it.
   String vote(Names names) {
     return switch (pledge) {
       case RaftRecord.Hard hard -> hard.vote() == null ? "" : names.of(hard.vote());
@@ -115,7 +122,7 @@ final class ReplicaView {
     return List.copyOf(log.tailMap(status.last() - SHOWN, false).values());
   }
 
-  /// The words for a payload at a position of this log.
+  /// Returns the text that describes a payload at a position of this replica's log.
   EntryFormatter.Label label(Payload payload, long index) {
     return entryWords.of(
         payload,
@@ -123,7 +130,7 @@ final class ReplicaView {
             log.headMap(index).values().stream().anyMatch(held -> held.label.text().equals(text)));
   }
 
-  /// The last position with this text; 0 if there is none.
+  /// Returns the last log position whose entry has this text, or 0 if there is none.
   long positionOf(String text) {
     return log.descendingMap().values().stream()
         .filter(held -> held.label.text().equals(text))
@@ -143,7 +150,8 @@ final class ReplicaView {
         .anyMatch(held -> held.label.text().equals(text));
   }
 
-  /// The entries of clients among the shown ones after a position.
+  /// Returns the entries of clients after a log position, as far as they are among the entries that
+  /// the page shows.
   List<Held> ofClientsAfter(long index) {
     return log.tailMap(Math.max(index, status.last() - SHOWN), false).values().stream()
         .filter(held -> !held.label.isInternal())
@@ -207,7 +215,8 @@ final class ReplicaView {
     log.headMap(after.last() - KEPT).clear();
   }
 
-  /// The replica has fetched decided entries from another one, without its protocol.
+  /// Fills in the log up to `decided`, after the replica has fetched decided entries from another
+  /// replica, bypassing its protocol.
   private void skipTo(long decided) {
     if (decided > status.decided()) {
       log.subMap(status.decided(), false, decided, true).clear();

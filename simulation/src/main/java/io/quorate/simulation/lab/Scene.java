@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A starting point for a run. A scene only sends requests, causes faults and adds notes for the
-/// viewer. What follows is up to the nodes. The scenes of the course come first, in its order.
+/// A scripted scenario of the lab, which is the starting point for a run. A scene only sends
+/// requests, causes faults and adds notes for the viewer. What follows is up to the nodes. The
+/// scenes of the lab's course are declared first, in the order of the course.
 public enum Scene {
   COPIES("One write, three copies", 3, 200),
   REPLICAS("Why replicas disagree", 3, 1_500),
@@ -32,19 +33,21 @@ public enum Scene {
   SWITCH("A switch of protocol", 3, 3_000),
   FREE("Free play", 3, 5_000);
 
-  /// A rule that a scene shows by breaking it. A run of the mutant is recorded in advance, so the
-  /// product contains no broken code.
+  /// A rule of a protocol that a scene explains by breaking it. The run of the deliberately broken
+  /// code (the mutant) is recorded in advance, so the product contains no broken code.
   ///
-  /// @param mutant the id of the mutant that breaks it
+  /// @param mutant the id of the mutant that breaks the rule
   /// @param kept the title of the real run
   /// @param broken the title of the mutant's run
   public record Rule(String mutant, String kept, String broken) {}
 
   /// How the page draws a scene.
   public enum Style {
-    /// Without numbers, timers, heartbeats and most controls, until the viewer asks for them.
+    /// Draws the scene without numbers, timers, heartbeats and most controls, until the viewer asks
+    /// for them.
     PLAIN,
-    /// With the roles of Paxos for one value. A leader of Multi-Paxos is a proposer in phase 2.
+    /// Draws the scene with the roles of single-value Paxos. A leader of Multi-Paxos appears as a
+    /// proposer in phase 2.
     PROPOSERS,
     FULL
   }
@@ -66,7 +69,7 @@ public enum Scene {
     return Stream.of(values()).filter(each -> each.compareTo(DISTANCE) < 0).toList();
   }
 
-  /// The name for commands and addresses.
+  /// Returns the name that identifies the scene in commands and URLs.
   public String id() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -75,7 +78,8 @@ public enum Scene {
     return title;
   }
 
-  /// The title for a view. A scene that teaches Raft may also run with another protocol.
+  /// Returns the scene's title in a view. It depends on the view, because a scene that teaches Raft
+  /// may also run with another protocol.
   ///
   /// @param view one of [#views]
   public String title(String view) {
@@ -88,7 +92,8 @@ public enum Scene {
     return Stream.concat(protocols().stream(), Stream.of(ALL)).toList();
   }
 
-  /// The text with which the scene begins. It ends with the question that its lesson answers.
+  /// Returns the text with which the scene begins. It ends with the question that the scene's
+  /// lesson answers.
   public String opening() {
     return switch (this) {
       case COPIES ->
@@ -160,12 +165,12 @@ public enum Scene {
     };
   }
 
-  /// The number of nodes. Only [#FREE] may have another one.
+  /// Returns the number of nodes in the scene. Only [#FREE] may run with another number.
   public int nodes() {
     return nodes;
   }
 
-  /// The time that the scene needs.
+  /// Returns how long the scene lasts, in milliseconds.
   public int millis() {
     return millis;
   }
@@ -188,7 +193,7 @@ public enum Scene {
     };
   }
 
-  /// Whether its runs belong side by side.
+  /// Whether the scene compares several runs, so that the page should show them side by side.
   public boolean isComparison() {
     return this == COMPARE || this == PARTIAL || rule().isPresent();
   }
@@ -203,7 +208,7 @@ public enum Scene {
         });
   }
 
-  /// Fills the script of a stage.
+  /// Writes this scene's actions and notes into the [Script] of a stage.
   void write(Stage stage) {
     switch (this) {
       case COPIES -> LogScripts.copies(stage);

@@ -17,7 +17,8 @@ final class Script {
 
   private final Stage stage;
 
-  /// Each cue is tried after each event, until it reports that it is done.
+  /// The remaining actions and waits of the script, in order. The first is tried after each event
+  /// of the simulation, until it reports that it is done.
   private final Deque<BooleanSupplier> cues = new ArrayDeque<>();
 
   private long wakesAt;
@@ -39,7 +40,8 @@ final class Script {
     });
   }
 
-  /// Waits for a time of the recording, which is negative for a preparation.
+  /// Makes the script wait until a time of the recording. A negative time lies in the preparation,
+  /// before the recording begins.
   Script at(long millis) {
     return sleep(() -> Stage.ORIGIN + millis * Stage.MILLISECOND);
   }
@@ -48,13 +50,14 @@ final class Script {
     return sleep(() -> stage.cluster.now() + millis * Stage.MILLISECOND);
   }
 
-  /// Waits until the messages that have just left are easy to see.
+  /// Makes the script wait until the messages that have just left are halfway to their receivers,
+  /// where they are easy to see.
   Script midFlight() {
     return after(MID_FLIGHT_MILLIS);
   }
 
-  /// Waits for the other answers that arrive at almost the same time, so that a note finds them all
-  /// counted.
+  /// Makes the script wait a millisecond for answers that arrive at almost the same time, so that
+  /// the next note finds them all counted.
   Script settle() {
     return after(1);
   }

@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 final class Stage {
   static final long MILLISECOND = 1_000_000;
 
-  /// The time in which the cluster starts and settles, before the recording begins.
+  /// The time that the cluster gets to start and settle, before the recording begins.
   static final long ORIGIN = 6_000 * MILLISECOND;
 
-  /// The limit of a bounded read that a user sends.
+  /// The maximum staleness of a bounded read that a user sends.
   private static final long STALENESS = 1_000 * MILLISECOND;
 
   final String protocol;
@@ -35,6 +35,8 @@ final class Stage {
   private final List<Recording.Board> boards = new ArrayList<>();
   private Runnable drawBoard = () -> {};
 
+  /// Creates a cluster with its clients, its recorder and an empty script.
+  ///
   /// @param isChecked whether a violated invariant ends the run
   Stage(long seed, int nodes, String protocol, boolean isChecked) {
     this.protocol = protocol;
@@ -49,7 +51,9 @@ final class Stage {
     cluster.at(ORIGIN / 2, cluster::leadFromFirstNode);
   }
 
-  /// @param micros the time of the recording
+  /// Runs the cluster and the scene's script up to a time.
+  ///
+  /// @param micros that time, on the clock of the recording
   void runUntil(long micros) {
     cluster.runUntil(
         ORIGIN + micros * 1_000,
@@ -64,7 +68,8 @@ final class Stage {
     return recorder.finish(protocol, violation, stores.recorded(), boards, clients.calls());
   }
 
-  /// Records a board whenever its content changes.
+  /// Shows a [Recording.Board] with the state of a lock or a transaction, and records it again
+  /// whenever its content changes.
   void showBoard(String kind, Supplier<String> title, Supplier<List<Recording.Field>> fields) {
     drawBoard =
         () -> {
@@ -89,7 +94,7 @@ final class Stage {
     return recorder.replica(node, Node.DEFAULT_GROUP);
   }
 
-  /// The term, ballot or epoch of a node with its name.
+  /// Returns a node's term, ballot or epoch in the words of its protocol, such as `epoch 3`.
   String termOf(int node) {
     return replica(node).words().term(replica(node).status().leadership().term());
   }
@@ -111,7 +116,8 @@ final class Stage {
         .orElse(-1);
   }
 
-  /// The node to which a client of the leader goes. The user may have left none.
+  /// Returns the node that a client calls to reach the leader. That is the first node if the user's
+  /// actions have left no leader.
   int leaderOrFirst() {
     return Math.max(N1, leader());
   }
@@ -162,7 +168,7 @@ final class Stage {
     return recorder.traffic.isFlying(message, node);
   }
 
-  /// Opens the links between the nodes that a test accepts, and cuts all others.
+  /// Opens the links between the pairs of nodes that `isOpen` accepts, and cuts all other links.
   void connect(String sentence, BiPredicate<Integer, Integer> isOpen) {
     recorder.tell(Kind.FAULT, -1, sentence);
     for (int one = 0; one < cluster.nodes(); one++) {

@@ -10,14 +10,15 @@ import java.util.Map;
 final class Timers {
   private static final long NONE = -1;
 
-  /// A node reads its clock a little apart from the world. A smaller change is no new timer.
+  /// The largest change of a deadline that does not count as a new timer. A node's clock readings
+  /// differ a little from the time of the simulated world.
   private static final long TOLERANCE_MICROS = 1_000;
 
   private final Map<ReplicaView, Timer> latest = new LinkedHashMap<>();
   private final List<Timer> recorded = new ArrayList<>();
   private boolean isKeeping;
 
-  /// Begins the record with the timers that are running.
+  /// Begins to record timers, starting with those that are already running.
   void keepFrom(long at) {
     isKeeping = true;
     latest
@@ -25,6 +26,8 @@ final class Timers {
         .forEach(each -> recorded.add(new Timer(at, each.node(), each.group(), each.due())));
   }
 
+  /// Records a replica's election timer if its deadline has changed.
+  ///
   /// @param deadline when the replica acts without an input; `Long.MAX_VALUE` for never
   void onDeadline(long at, ReplicaView replica, long deadline) {
     long due = deadline != Long.MAX_VALUE && replica.awaitsLeader() ? deadline : NONE;

@@ -24,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Records the frames between nodes, and tells heartbeats from other messages.
 ///
-/// The protocols use the messages of their heartbeats for writes and reads too. So such a message
-/// counts as a heartbeat only if nothing else happened in the step that sent it.
+/// The protocols use the same message types for heartbeats as for writes and reads. So such a
+/// message counts as a heartbeat only if nothing else happened in the step that sent it.
 final class Traffic {
   private static final int REMEMBERED = 128;
   private static final String FORWARDED = "Forwarded write";
   static final String MARK = "Mark";
 
+  /// A protocol message with its sender, its receiver and its group.
+  ///
   /// @param from the number of the sender
   private record Sent(int from, int to, int group, Message message) {}
 
@@ -46,6 +48,8 @@ final class Traffic {
 
   private final TreeMap<Long, Flight> flights = new TreeMap<>();
 
+  /// Creates an empty record of the traffic between nodes.
+  ///
   /// @param clock the time of the recording
   /// @param replicas finds the replica of a node and a group
   Traffic(Names names, LongSupplier clock, BiFunction<Integer, Integer, ReplicaView> replicas) {
@@ -58,6 +62,8 @@ final class Traffic {
     protocols.computeIfAbsent(group, each -> new TreeMap<>()).put(era.number(), era.protocol());
   }
 
+  /// Notes which messages of a replica's step only look like heartbeats.
+  ///
   /// @return whether the step only exchanged heartbeats
   boolean onStep(
       ReplicaView replica, List<Input> inputs, List<Emission> emissions, boolean hasChanges) {
@@ -94,8 +100,10 @@ final class Traffic {
     return words.wording(sent.message, names).mayBeHeartbeat() && !caused.contains(sent);
   }
 
+  /// Records a frame that one node sends to another.
+  ///
   /// @param at when the frame leaves
-  /// @param due when it would land
+  /// @param due when the frame would arrive
   Onlooker.Flight onFrame(long id, int from, int to, Bytes frame, long at, long due) {
     var flight = new Flight(id, from, to, at, due);
     PeerFrames.forEach(0, frame, flight);
@@ -123,7 +131,7 @@ final class Traffic {
                 && flight.messages.contains(name));
   }
 
-  /// Keeps a frame from landing.
+  /// Drops a frame that is on its way, so that it never arrives.
   ///
   /// @return the frame; null if it is not on its way
   @Nullable Packet drop(long id) {
@@ -135,7 +143,9 @@ final class Traffic {
     return flight.packet(Long.MAX_VALUE);
   }
 
-  /// @param end the end of the run, after which no frame can land
+  /// Returns the recorded frames, in the order in which they were sent.
+  ///
+  /// @param end the end of the run, after which no frame can arrive
   List<Packet> packets(long end) {
     var packets = new ArrayList<>(flights.values().stream().map(each -> each.packet(end)).toList());
     packets.sort((one, other) -> Long.compare(one.at(), other.at()));
@@ -220,6 +230,8 @@ final class Traffic {
     }
   }
 
+  /// Returns the name under which the page shows a kind of `ReplicaMessage`.
+  ///
   /// @return null for the messages by which nodes only keep track of each other
   private static @Nullable String nameOfReplicaMessage(int kind) {
     return switch (kind) {
@@ -232,7 +244,9 @@ final class Traffic {
     };
   }
 
-  /// @return null as above
+  /// Returns the name under which the page shows a kind of `GroupMessage`.
+  ///
+  /// @return null for the messages by which nodes only keep track of each other
   private static @Nullable String nameOfGroupMessage(int kind) {
     return switch (kind) {
       case 1 -> FORWARDED;

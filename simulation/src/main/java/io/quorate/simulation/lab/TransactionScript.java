@@ -23,8 +23,8 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Transactions across the groups `default` and `stock`. The first group is their coordinator, and
-/// its leader runs the two-phase commit.
+/// The lab's scenes about transactions across the groups `default` and `stock`. The group `default`
+/// is the coordinator, and its leader runs the two-phase commit.
 final class TransactionScript {
   private static final String STOCK = "stock";
   private static final int STOCK_NUMBER = Node.DEFAULT_GROUP + 1;
@@ -40,7 +40,7 @@ final class TransactionScript {
   /// The number of the latest transaction; 0 before the first.
   private int number;
 
-  /// The node that runs it.
+  /// The node that runs the two-phase commit of the latest transaction.
   private int driver;
 
   TransactionScript(Stage stage) {
@@ -48,7 +48,7 @@ final class TransactionScript {
     stage.showBoard("phases", () -> "Transaction T" + Math.max(1, number), this::board);
   }
 
-  /// Sends the first transaction.
+  /// Begins the scene's script, which prepares the groups and sends the first transaction.
   private Script begin() {
     return stage
         .script
@@ -81,7 +81,8 @@ final class TransactionScript {
                 + " decides. Each step is an entry in a replicated log. Both groups now say a=1.");
   }
 
-  /// The coordinator's leader dies before the decision of T1, and after the decision of T2.
+  /// Writes the scene in which the coordinator's leader dies twice: before the decision of the
+  /// transaction T1, and after the decision of T2.
   void withCrashes() {
     var clients = stage.clients;
     begin()

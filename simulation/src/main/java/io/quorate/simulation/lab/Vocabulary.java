@@ -3,9 +3,9 @@ package io.quorate.simulation.lab;
 import io.quorate.consensus.Message;
 import java.util.List;
 
-/// The terms of one protocol, as its paper has them.
+/// The vocabulary in which the lab describes one protocol, taken from that protocol's paper.
 sealed interface Vocabulary permits RaftFormatter, PaxosFormatter, ZabFormatter {
-  /// The words for a message.
+  /// The name of a protocol message, and the words that describe sending it.
   ///
   /// @param sending what its sender does; `PEERS` stands for the receivers
   /// @param mayBeHeartbeat whether messages like it are also sent while nothing happens
@@ -27,7 +27,7 @@ sealed interface Vocabulary permits RaftFormatter, PaxosFormatter, ZabFormatter 
   /// The protocol's name in a sentence.
   String title();
 
-  /// A term with its name, such as `epoch 3`.
+  /// Formats a term with the protocol's word for it, such as `epoch 3`.
   String term(long number);
 
   Wording wording(Message message, Names names);
@@ -38,7 +38,8 @@ sealed interface Vocabulary permits RaftFormatter, PaxosFormatter, ZabFormatter 
   /// Whether a message gives its receiver the support that it needs to lead in this term.
   boolean supports(Message message, long term);
 
-  /// The name of such messages, in the plural.
+  /// Returns the plural name of the messages that support a candidate for leadership, such as
+  /// votes.
   String support();
 
   /// Whether a message tells the leader of this term that its sender holds a position.
@@ -47,21 +48,21 @@ sealed interface Vocabulary permits RaftFormatter, PaxosFormatter, ZabFormatter 
   /// Whether a member without a leader waits for a timer in this role.
   boolean waitsForTimer(String role);
 
-  /// What a member does that has entered a role.
+  /// Returns the phrase that says that a member has entered a role.
   String entering(String role, String phase, long term);
 
-  /// What a member does that writes these positions to its log.
+  /// Returns the phrase that says that a member writes these positions to its log.
   String storing(long first, long last);
 
-  /// What a member does that finds these positions decided.
+  /// Returns the phrase that says that a member finds these log positions decided.
   String deciding(long first, long last, boolean isLeader);
 
-  /// Such as `entry 3` or `entries 3 to 5`.
+  /// Names one log position or a range of them, such as `entry 3` or `entries 3 to 5`.
   static String span(String one, String several, long first, long last) {
     return first == last ? one + " " + first : "%s %s to %s".formatted(several, first, last);
   }
 
-  /// Such as `a, b and c`.
+  /// Joins the parts into a list, such as `a, b and c`.
   static String list(List<String> parts) {
     return parts.size() < 2
         ? String.join("", parts)

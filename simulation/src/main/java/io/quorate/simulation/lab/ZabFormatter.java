@@ -7,7 +7,7 @@ import io.quorate.consensus.zab.ZabMessage;
 import io.quorate.consensus.zab.ZabMessage.Said;
 import java.util.List;
 
-/// The terms of Zab.
+/// The vocabulary in which the lab describes Zab.
 record ZabFormatter() implements Vocabulary {
   @Override
   public String title() {
@@ -122,7 +122,7 @@ record ZabFormatter() implements Vocabulary {
         : "delivers " + proposals(first, last);
   }
 
-  /// Such as `(2, 10)`: the epoch, and then the index.
+  /// Formats a zxid as its epoch and its index, such as `(2, 10)`.
   static String zxid(Point point) {
     return "(%s, %s)".formatted(point.term(), point.index());
   }

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/// The machine of `quorate sim`. Its answers depend on all earlier commands and their contexts, and
-/// its snapshots have several chunks.
+/// The state machine that `quorate sim` replicates. Its answers depend on all earlier commands and
+/// their contexts, and its snapshots have several chunks.
 public final class Digest implements Machine<Long, Long> {
   public static final MachineType<Digest, Long, Long> TYPE =
       MachineType.of("digest", Digest::new, Codec.LONG);

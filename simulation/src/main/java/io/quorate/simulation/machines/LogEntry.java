@@ -5,5 +5,5 @@ import io.quorate.client.Machine;
 
 /// A command of the log, as the copies have applied it.
 ///
-/// @param command encoded by the subject's codec
+/// @param command the command, encoded by the codec of the machine under test
 public record LogEntry(Bytes command, Machine.Context context) {}

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What the copies of a machine have applied, and what their callers were told.
+/// Records what the copies of a state machine have applied, and what their callers were told.
 public final class MachineHistory<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private final MachineUnderTest<M, C, A> subject;
   private final List<LogEntry> log = new ArrayList<>();
@@ -84,7 +84,8 @@ public final class MachineHistory<M extends Machine<C, A>, C, A extends @Nullabl
         position);
   }
 
-  /// A caller has got the answer of the command at a position.
+  /// Checks that the answer that a caller got, which comes from the command at `position`, belongs
+  /// to the caller's own command (Y2).
   public void onAnswered(long id, long position) {
     check(
         positions.getOrDefault(id, 0L) == position,
@@ -97,7 +98,7 @@ public final class MachineHistory<M extends Machine<C, A>, C, A extends @Nullabl
     failures.put(id, effect);
   }
 
-  /// Checks the complete history: a copy has applied the whole log.
+  /// Checks the complete history. By then, some copy must have applied the whole log.
   public void verify() {
     failures.forEach((id, effect) ->
         check(

@@ -10,13 +10,14 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A machine under test, and how programs use it.
+/// A state machine under test, and how the simulated programs use it.
 ///
 /// @param firstVersion the version of the code that the first programs run
 /// @param commands draws a command for the version that the machine has
 /// @param describe turns an answer or the result of a read into a text, the same for equal values
 /// @param chunkBytes the size of a snapshot's chunks
-/// @param addedMillis by position, what is added to the time that the machine sees. It never falls
+/// @param addedMillis for each log position, the milliseconds that are added to the time that the
+///   machine sees. They never decrease
 public record MachineUnderTest<M extends Machine<C, A>, C, A extends @Nullable Object>(
     MachineType<M, C, A> type,
     int firstVersion,
@@ -26,8 +27,8 @@ public record MachineUnderTest<M extends Machine<C, A>, C, A extends @Nullable O
     int chunkBytes,
     LongUnaryOperator addedMillis) {
 
-  /// All copies decode alike, so no comparison of copies would notice a codec that changes
-  /// commands.
+  /// Checks that the codec decodes a command to what was encoded. All copies decode alike, so no
+  /// comparison of copies would notice a codec that changes commands.
   public void checkCodec(C command, byte[] encoded) {
     var sent = describe.apply(command);
     var decoded = describe.apply(type.commands().decode(encoded.clone()));
@@ -36,7 +37,7 @@ public record MachineUnderTest<M extends Machine<C, A>, C, A extends @Nullable O
     }
   }
 
-  /// A codec has decoded another command than it was given.
+  /// Thrown if a codec has decoded a different command than it has encoded.
   public static final class CodecException extends RuntimeException {
     public final String sent;
     public final String decoded;
@@ -48,12 +49,12 @@ public record MachineUnderTest<M extends Machine<C, A>, C, A extends @Nullable O
     }
   }
 
-  /// The result of a read as a text.
+  /// Runs the read with this number on a machine, and returns its result as a text.
   public String read(int number, M machine) {
     return resultOf(() -> reads.get(number).apply(machine), describe);
   }
 
-  /// The result of a user's code as a text. An exception is a result too.
+  /// Runs a user's code, and returns its result as a text. An exception counts as a result too.
   public static String resultOf(
       Supplier<@Nullable Object> code, Function<@Nullable Object, String> describe) {
     try {

@@ -2,7 +2,7 @@ package io.quorate.simulation.machines;
 
 import java.util.Comparator;
 
-/// An answer of a copy, or the result of a read.
+/// What one copy of a state machine has returned: the answer to a command, or the result of a read.
 ///
 /// @param position the last command that the copy had applied
 /// @param version the machine's version then
@@ -11,7 +11,7 @@ import java.util.Comparator;
 public record Observation(long position, int version, int read, String result, long loadedAt) {
   public static final int ANSWER = -1;
 
-  /// The order in which a single machine can make them.
+  /// Sorts observations into an order in which a single machine can make them all.
   static final Comparator<Observation> IN_ORDER =
       Comparator.comparingLong(Observation::position)
           .thenComparingInt(Observation::version)

@@ -13,8 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Wraps the machine of one copy, and reports what it does to the history. A command begins with
-/// its id in the history, and its answer is its position.
+/// Wraps the state machine of one copy, and reports what it does to the [MachineHistory]. Each
+/// wrapped command begins with its id in that history, and is answered with its position in the
+/// log.
 public final class Recorded<M extends Machine<C, A>, C, A extends @Nullable Object>
     implements Machine<byte[], Long>, AutoCloseable {
   private final MachineHistory<M, C, A> history;
@@ -24,7 +25,7 @@ public final class Recorded<M extends Machine<C, A>, C, A extends @Nullable Obje
   private long position;
   private int version;
 
-  /// The position of the snapshot that it has loaded; 0 if it has applied the whole log.
+  /// The position of the snapshot that this copy has loaded; 0 if it has applied the whole log.
   private long loadedAt;
 
   private Recorded(MachineHistory<M, C, A> history, int highest) {
@@ -34,6 +35,8 @@ public final class Recorded<M extends Machine<C, A>, C, A extends @Nullable Obje
     this.machine = subject.type().create();
   }
 
+  /// Returns the machine type whose copies wrap the machine under test and report to `history`.
+  ///
   /// @param highest the version of the program's code
   public static <M extends Machine<C, A>, C, A extends @Nullable Object>
       MachineType<Recorded<M, C, A>, byte[], Long> type(
@@ -73,9 +76,10 @@ public final class Recorded<M extends Machine<C, A>, C, A extends @Nullable Obje
     return position;
   }
 
-  /// Runs a read of the subject, if it has one.
+  /// Runs the read with this number on the machine under test, if it has such a read, and records
+  /// the result.
   ///
-  /// @return the position at which it ran
+  /// @return the log position at which the read ran
   public long read(int number) {
     if (number < subject.reads().size()) {
       observe(number, subject.read(number, machine));

@@ -5,16 +5,19 @@ import io.quorate.client.MachineType;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One machine that applies a log from its start, without any snapshot.
+/// The reference for the copies of a state machine: one instance that applies the log from its
+/// start, without any snapshot.
 public final class Reference<M extends Machine<C, A>, C, A extends @Nullable Object>
     implements AutoCloseable {
   private final MachineType<M, C, A> type;
   private final M machine;
   private int version;
 
-  /// A copy has observed something else than the reference.
+  /// An observation of a copy that differs from the result of the reference machine.
   public record Difference(Observation observed, String expected) {}
 
+  /// Creates a reference machine that has applied no command yet.
+  ///
   /// @param version the version of the new machine
   public Reference(MachineType<M, C, A> type, int version) {
     this.type = type;
@@ -42,7 +45,7 @@ public final class Reference<M extends Machine<C, A>, C, A extends @Nullable Obj
     return machine.apply(type.commands().decode(entry.command().toArray()), entry.context());
   }
 
-  /// Finds the earliest observation that the reference does not make too.
+  /// Finds the earliest observation of a copy that the reference machine does not reproduce.
   public static <M extends Machine<C, A>, C, A extends @Nullable Object>
       Optional<Difference> firstDifference(MachineHistory<M, C, A> history) {
     var subject = history.subject();

@@ -20,7 +20,8 @@ final class AcceptorChecks {
     this.proposals = proposals;
   }
 
-  /// P2: the promised ballot never decreases, and no lower ballot is accepted.
+  /// Checks that an acceptor's promised ballot never decreases, and that it accepts no lower ballot
+  /// (P2).
   static void onJournal(Member<PaxosFold> member, PaxosRecord record) {
     var promised = member.memory().promised;
     switch (record) {
@@ -52,7 +53,8 @@ final class AcceptorChecks {
     }
   }
 
-  /// C8: the content of each message follows from the records before it.
+  /// Checks that the content of each message follows from the records that its sender has journaled
+  /// before it (C8).
   void onSend(Member<PaxosFold> member, PaxosMessage message) {
     var says = member.memory();
     switch (message) {
@@ -105,7 +107,8 @@ final class AcceptorChecks {
         member.decided());
   }
 
-  /// P8, P9: a promise contains every slot in its range, except decided ones that were compacted.
+  /// Checks that a promise contains every slot in its range, except decided slots that were
+  /// compacted (P8, P9).
   private static void checkPromise(Member<PaxosFold> member, PaxosMessage.Promise promise) {
     check(
         promise.compactedUpTo() <= member.decided(),
@@ -141,7 +144,8 @@ final class AcceptorChecks {
     }
   }
 
-  /// A value that is known to be chosen may be reported as chosen instead of with its ballot.
+  /// Whether a proposal in a promise matches the value that the acceptor holds. A value that is
+  /// known to be chosen may be reported as chosen instead of with its ballot.
   private static boolean matches(Proposal promised, PaxosFold.Accepted held, boolean decided) {
     boolean sameValue = Fold.hash(promised.entry().payload()) == held.entry().hash();
     boolean sameBallot = promised.ballot().equals(held.ballot());

@@ -53,7 +53,7 @@ final class PaxosFold extends Fold<PaxosFold> {
     hold(entries.getLast().point());
   }
 
-  /// Entries after the point remain.
+  /// Marks all slots up to `point` as decided. The values that are accepted in later slots remain.
   @Override
   public void catchUp(Point point) {
     hold(point);

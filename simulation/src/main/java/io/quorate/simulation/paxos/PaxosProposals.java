@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// which phase 1 determines (P4, P8). Only one value is chosen per slot (P5, P10), and only chosen
 /// values are executed (P6).
 final class PaxosProposals {
-  /// The end of a promise that covers all slots.
+  /// The end slot of a promise that covers all remaining slots.
   private static final long TO_THE_END = Long.MAX_VALUE;
 
   private record Life(long node, int number) {}
@@ -38,7 +38,7 @@ final class PaxosProposals {
   private static final class Phase1 {
     final Ballot ballot;
 
-    /// The first slot that it asks for.
+    /// The first slot for which the proposer asks for promises.
     final long first;
 
     final Map<ReplicaId, TreeMap<Long, Proposal>> proposals = new TreeMap<>();
@@ -80,7 +80,8 @@ final class PaxosProposals {
     return phase1s.computeIfAbsent(member.node(), node -> new Phase1(Ballot.NONE, 0));
   }
 
-  /// Only promises that arrive before the proposer leads count.
+  /// Collects the promises that a proposer receives for its ballot. Only promises that arrive
+  /// before the proposer leads count.
   void onInput(Member<PaxosFold> member, Input input) {
     if (!(input instanceof Input.Received(var from, PaxosMessage.Promise promise))) {
       return;
@@ -116,7 +117,8 @@ final class PaxosProposals {
     }
   }
 
-  /// P1: a ballot that was sent belongs to one run of one proposer.
+  /// Checks that a ballot that was sent is used by only one proposer, and not again after that
+  /// proposer restarts (P1).
   private void checkBallotOwner(Member<PaxosFold> member, Ballot ballot) {
     var life = new Life(member.node(), lives.getOrDefault(member.node(), 0));
     var before = usedBy.putIfAbsent(ballot, life);
@@ -129,7 +131,8 @@ final class PaxosProposals {
         life);
   }
 
-  /// A member that promises its own ballot starts phase 1.
+  /// Notes that a member has promised a ballot. If the ballot is its own, the member thereby starts
+  /// phase 1.
   void onPromised(Member<PaxosFold> member, Ballot ballot) {
     if (members.era().voters().get(Math.max(ballot.place(), 1) - 1).node() == member.node()) {
       phase1s.put(member.node(), new Phase1(ballot, member.decided() + 1));
@@ -137,7 +140,8 @@ final class PaxosProposals {
     }
   }
 
-  /// A member leads, so its phase 1 is complete. A quorum must have promised all slots (P8).
+  /// Called when a member begins to lead, which completes its phase 1. A quorum must have promised
+  /// all slots (P8).
   void onLeading(Member<PaxosFold> member) {
     var phase1 = phase1Of(member);
     phase1.over = true;
@@ -180,16 +184,17 @@ final class PaxosProposals {
     }
   }
 
-  /// Whether the era names the leader of a ballot. It needs no phase 1, because no slot had a
-  /// value.
+  /// Whether a ballot belongs to the first leader that the era names. That leader needs no phase 1,
+  /// because no slot had a value.
   private boolean isNamed(Ballot ballot) {
     return members.era().firstLeader() != null
         && ballot.equals(PaxosFold.firstBallot(members.era()));
   }
 
-  /// P4, P8: a quorum of promises exists in which no member has compacted the slot and the value is
-  /// the one accepted in the highest ballot, if there is one. A proposer need not use every promise
-  /// it received.
+  /// Checks that a proposed value is safe for its slot (P4, P8). There must be a quorum of promises
+  /// in which no member has compacted the slot, and the value must be the one that this quorum
+  /// accepted in the highest ballot, if there is one. A proposer need not use every promise it
+  /// received.
   private void checkValue(Member<PaxosFold> member, long slot, long hash) {
     var phase1 = phase1Of(member);
     var promisers =
@@ -233,7 +238,8 @@ final class PaxosProposals {
     return highest;
   }
 
-  /// P5, P10: a value is chosen when a quorum has durably accepted it in the same ballot.
+  /// Tracks which values are chosen (P5, P10). A value is chosen when a quorum has durably accepted
+  /// it in the same ballot.
   void onDurable(Member<PaxosFold> member, PaxosRecord record) {
     if (record instanceof PaxosRecord.Accepted(var ballot, var entries)) {
       for (var entry : entries) {
@@ -268,7 +274,7 @@ final class PaxosProposals {
     return there != null && there.hash == value.hash();
   }
 
-  /// P6: only chosen values are executed.
+  /// Checks that a member executes only chosen values (P6).
   void onDecided(Member<PaxosFold> member, Entry entry) {
     var there = chosen.get(entry.index());
     check(

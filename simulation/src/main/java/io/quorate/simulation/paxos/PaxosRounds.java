@@ -7,7 +7,7 @@ import io.quorate.simulation.consensus.Members;
 import io.quorate.simulation.consensus.Names;
 import io.quorate.simulation.consensus.Rounds;
 
-/// P12: a leader confirms its ballot before it answers a read.
+/// Checks that a leader of Multi-Paxos confirms its ballot before it answers a read (P12).
 final class PaxosRounds extends Rounds<PaxosFold> {
   PaxosRounds(Members<PaxosFold> members, Names names) {
     super(members, names);

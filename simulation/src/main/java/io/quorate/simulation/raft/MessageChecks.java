@@ -6,7 +6,8 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.raft.RaftMessage;
 import io.quorate.simulation.consensus.Member;
 
-/// C8: the content of each message follows from the records before it.
+/// Checks that the content of each Raft message follows from the records that its sender has
+/// journaled before it (C8).
 final class MessageChecks {
   private MessageChecks() {}
 

@@ -42,7 +42,7 @@ final class RaftDecisions {
     follower.verified = Math.max(follower.verified, point.index());
   }
 
-  /// A member reports that its log matches its leader's up to an index.
+  /// Notes that a follower has reported up to which index its log matches its leader's.
   void onAppended(Member<RaftFold> member, RaftMessage.Appended answer) {
     var follower = of(member);
     if (answer.term() > follower.verifiedTerm) {
@@ -78,7 +78,7 @@ final class RaftDecisions {
     }
   }
 
-  /// R6: a new leader holds all decided entries.
+  /// Checks that a new leader holds all decided entries (R6).
   void onLeading(Member<RaftFold> member, long term) {
     // Entries that were first decided in this term or a later one are exempt, because votes may
     // arrive so late that a later term has already decided entries.

@@ -27,10 +27,11 @@ final class RaftElections {
   /// The rounding error of simulated clocks in nanoseconds.
   private static final long CLOCK_ERROR = 1_000;
 
-  /// A candidate in a term. Requests for several terms may arrive in one step.
+  /// A candidate together with the term for which it asks for votes. The term is needed because
+  /// requests for several terms may arrive in one step.
   private record Candidacy(ReplicaId candidate, long term) {}
 
-  /// A term in which a member votes.
+  /// A voter together with a term in which it votes.
   private record Ballot(long voter, long term) {}
 
   private static final class Voter {
@@ -43,10 +44,10 @@ final class RaftElections {
     /// The leaders that told this member to take over, by their terms.
     final Map<Long, ReplicaId> transferOrders = new TreeMap<>();
 
-    /// The members that granted it a pre-vote, by attempt.
+    /// The members that have granted this member a pre-vote, by attempt.
     final Map<Long, Set<ReplicaId>> preVotes = new TreeMap<>();
 
-    /// The last term in which it requested votes.
+    /// The last term in which this member requested votes.
     long lastCandidacy;
 
     /// The true time of the last message from a leader.
@@ -90,9 +91,9 @@ final class RaftElections {
     }
   }
 
-  /// A voter grants no vote within the lease duration after a message from its leader, unless that
-  /// leader transfers leadership. The safety of reads by a lease relies on that (R12). The duration
-  /// is measured by the fastest clock that the era allows.
+  /// Checks that a voter grants no vote within the lease duration after a message from its leader,
+  /// unless that leader transfers leadership. The safety of reads by a lease relies on that (R12).
+  /// The duration is measured by the fastest clock that the era allows.
   void checkLeasedVoters(Member<RaftFold> member, List<Emission> emissions) {
     var options = members.era().options();
     var voter = of(member);
@@ -134,7 +135,8 @@ final class RaftElections {
             || message instanceof RaftMessage.Confirm);
   }
 
-  /// R2, R3: in a member's records, terms never decrease, and each term has at most one vote.
+  /// Checks that the terms in a member's records never decrease, and that each term has at most one
+  /// vote (R2, R3).
   void onJournal(Member<RaftFold> member, RaftRecord.Hard record) {
     var before = member.memory();
     check(
@@ -154,7 +156,8 @@ final class RaftElections {
         record.term());
   }
 
-  /// A member sends a message, possibly as a voter or candidate.
+  /// Checks a message that a member sends: its receiver must be a member, and votes and requests
+  /// for votes must follow the rules of elections.
   void onSend(Member<RaftFold> member, ReplicaId to, RaftMessage message) {
     check(
         members.era().isMember(to),
@@ -189,7 +192,8 @@ final class RaftElections {
     };
   }
 
-  /// R10: a voter votes only for a candidate whose log is at least as up to date as its own.
+  /// Checks that a voter votes only for a candidate whose log is at least as up to date as its own
+  /// (R10).
   private void checkUpToDate(Member<RaftFold> member, ReplicaId candidate, long term) {
     var last = of(member).candidates.get(new Candidacy(candidate, term));
     if (last != null && candidate.node() != member.node()) {
@@ -206,7 +210,8 @@ final class RaftElections {
     }
   }
 
-  /// R16: the leader of the previous term has asked a transfer target to take over.
+  /// Checks that a member that claims a leadership transfer was asked to take over by the leader of
+  /// the previous term (R16).
   private void checkTransfer(Member<RaftFold> member, long term) {
     var from = of(member).transferOrders.get(term - 1);
     check(
@@ -219,7 +224,8 @@ final class RaftElections {
     coverage.record("leadership taken over by order");
   }
 
-  /// R16: a candidate without a transfer order has pre-votes from a quorum.
+  /// Checks that a candidate has pre-votes from a quorum, unless a leader has told it to take over
+  /// (R16).
   private void checkPreVotes(Member<RaftFold> member, long term) {
     var voter = of(member);
     if (term == voter.lastCandidacy) {
@@ -238,8 +244,8 @@ final class RaftElections {
     voter.preVotes.clear();
   }
 
-  /// R2: a vote that was sent, or that the voter counted for itself, is the only one in its term,
-  /// also after restarts.
+  /// Checks that a vote that was sent, or that the voter counted for itself, is the voter's only
+  /// vote in its term, also across restarts (R2).
   void onGranted(Member<RaftFold> member, ReplicaId to, long term) {
     var before = grants.putIfAbsent(new Ballot(member.node(), term), to);
     check(
@@ -252,7 +258,8 @@ final class RaftElections {
         to);
   }
 
-  /// R1: a leader has votes from a quorum, or the era names it.
+  /// Checks that a new leader has votes from a quorum, unless the era names it as its first leader
+  /// (R1).
   void onLeading(Member<RaftFold> member, long term) {
     check(
         members.isNamedLeader(member, term)
@@ -268,8 +275,8 @@ final class RaftElections {
     return to != null && to.node() == candidate.node();
   }
 
-  /// R16: a pre-vote does not change the voter's state. In the same step, the voter's own election
-  /// timeout may end, and it then votes for itself.
+  /// Checks that a request for a pre-vote does not change the voter's state (R16). A vote for
+  /// itself is allowed, because the voter's own election timeout may end in the same step.
   static void checkPreVoteHasNoEffect(
       Member<RaftFold> member, List<Input> inputs, List<Emission> emissions) {
     boolean only =

@@ -64,8 +64,8 @@ final class RaftLogs {
     return held != null && from - 1 > decided.index() ? new Point(from - 1, held.term()) : null;
   }
 
-  /// R4, log matching: entries with the same index and term have the same payload and the same
-  /// predecessor.
+  /// Checks Raft's log matching property: entries with the same index and term have the same
+  /// payload and the same predecessor (R4).
   private void checkLogMatching(@Nullable Point first, List<Entry> entries) {
     var before = first;
     for (var entry : entries) {

@@ -7,8 +7,8 @@ import io.quorate.simulation.consensus.Members;
 import io.quorate.simulation.consensus.Names;
 import io.quorate.simulation.consensus.Rounds;
 
-/// The heartbeat rounds of ReadIndex (Raft thesis, 6.4). A read is confirmed only by a round that
-/// began after the read arrived (R11).
+/// Checks the heartbeat rounds of ReadIndex (Raft thesis, 6.4). A read is confirmed only by a round
+/// that began after the read arrived (R11).
 final class RaftRounds extends Rounds<RaftFold> {
   RaftRounds(Members<RaftFold> members, Names names) {
     super(members, names);

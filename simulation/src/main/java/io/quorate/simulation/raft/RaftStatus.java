@@ -24,6 +24,8 @@ final class RaftStatus {
     this.members = members;
   }
 
+  /// Checks the status that a member reports after a step.
+  ///
   /// @param caughtUp whether the step contained a catch-up
   void onStep(Member<RaftFold> member, Status status, boolean caughtUp) {
     long term = status.leadership().term();
@@ -65,8 +67,8 @@ final class RaftStatus {
     }
   }
 
-  /// R13: a leader never overestimates a follower's log, and a follower's matched index never
-  /// decreases within a term.
+  /// Checks that a leader never overestimates a follower's log, and that a follower's matched index
+  /// never decreases within a term (R13).
   private void checkProgress(Member<RaftFold> leader, Status.Peer peer, long term) {
     var follower = members.of(peer.id());
     // The check applies only while the follower is in this leader's term, because a later leader
@@ -93,7 +95,8 @@ final class RaftStatus {
         peer.matched());
   }
 
-  /// R16: a leader has heard a quorum within an election timeout, and the backlog of its links.
+  /// Checks that a leader has heard from a quorum within an election timeout, allowing for the
+  /// backlog of its links (R16).
   private void checkQuorumContact(Member<RaftFold> leader, Status status) {
     var reachable = new TreeSet<Long>();
     reachable.add(leader.node());

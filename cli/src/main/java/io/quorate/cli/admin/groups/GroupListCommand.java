@@ -139,7 +139,7 @@ final class GroupListCommand extends ClusterCommand {
   private static List<Object> cells(
       GroupUsage usage, Map<String, Long> sizes, Map<Long, String> names) {
     var group = usage.status();
-    boolean isKnown = group.revision() > 0; // 0 if no replica has answered
+    boolean isKnown = group.revision() > 0; // the revision is 0 if no replica has answered
     return List.of(
         group.name(),
         group.protocol(),

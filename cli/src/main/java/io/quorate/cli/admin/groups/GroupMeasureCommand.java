@@ -90,8 +90,8 @@ final class GroupMeasureCommand extends ClusterCommand {
     print(noun + "s", sizes.byKeys(), sizes);
   }
 
-  /// Prints one table. The prefix is the last column, so that a long one does not push the numbers
-  /// aside.
+  /// Prints one table of prefixes and their sizes. The prefix is the last column, so that a long
+  /// prefix does not push the numbers aside.
   private void print(String order, List<PrefixSizes.Size> largest, PrefixSizes sizes) {
     if (largest.isEmpty()) {
       return;
@@ -126,7 +126,8 @@ final class GroupMeasureCommand extends ClusterCommand {
         label);
   }
 
-  /// What the rows leave out, such as many small keys without a separator.
+  /// Returns the part of the group's total size that the table's rows leave out, such as many small
+  /// keys without a separator.
   private PrefixSizes.Size rest(PrefixSizes sizes, List<PrefixSizes.Size> rows) {
     var rest = sizes.total();
     for (var row : rows) {
@@ -143,8 +144,8 @@ final class GroupMeasureCommand extends ClusterCommand {
     return rest;
   }
 
-  /// Whether one row includes another. A row that does not end with the separator is a whole key,
-  /// and includes no other row.
+  /// Whether the prefix of one row of the table includes the keys of another row. A row that does
+  /// not end with the separator is a whole key, and includes no other row.
   private boolean contains(PrefixSizes.Size outer, PrefixSizes.Size inner, PrefixSizes sizes) {
     var start = outer.prefix().toByteArray();
     byte end = sizes.isTree() ? (byte) '/' : TypedText.bytes(separator).toByteArray()[0];

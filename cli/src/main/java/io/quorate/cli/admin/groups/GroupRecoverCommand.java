@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `quorate group recover NAME`.
+/// The command `quorate group recover NAME`, which replaces a group that has lost its quorum by a
+/// copy of a surviving replica.
 @Command(
     name = "recover",
     description = {

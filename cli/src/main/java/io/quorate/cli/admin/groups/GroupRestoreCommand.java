@@ -39,7 +39,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `quorate group restore NAME FILE`.
+/// The command `quorate group restore NAME FILE`, which creates a group from a snapshot while the
+/// cluster runs.
 @Command(
     name = "restore",
     description = {
@@ -199,6 +200,8 @@ final class GroupRestoreCommand extends ClusterCommand {
     users.check(tenant, true, client.auth().users(), client.auth().roles());
   }
 
+  /// Imports the users and roles of the snapshot into the restored group.
+  ///
   /// @return the exit code
   private int addUsers(TenantImport users) {
     List<String> refused;
@@ -279,11 +282,13 @@ final class GroupRestoreCommand extends ClusterCommand {
       }
       return true;
     } catch (QuorateException e) {
-      // The restore itself reports any other failure.
+      // Only a refusal for size matters here. The restore itself reports any other failure.
       return !Failures.is(e, Failure.MESSAGE_TOO_LARGE);
     }
   }
 
+  /// Sends the content of the snapshot to the cluster, and completes the restore.
+  ///
   /// @return the revision of the group
   private long upload(Content content, QuorateClient client, GroupRestore restore) {
     try {
@@ -331,7 +336,8 @@ final class GroupRestoreCommand extends ClusterCommand {
     return LoadPart.End.atFloor(found, highest, now);
   }
 
-  /// Empty if no group has the name.
+  /// Returns the revision of the existing group with the requested name, or nothing if there is no
+  /// such group.
   private Optional<Long> revisionOfOldGroup(QuorateClient client) {
     return client.groups().list().stream()
         .filter(each -> each.name().equals(name))

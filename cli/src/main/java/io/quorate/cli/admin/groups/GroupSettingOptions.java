@@ -117,7 +117,8 @@ public final class GroupSettingOptions {
     return localReads.text == null && hasNoSettings();
   }
 
-  /// Whether a change takes two calls, so that it can fail in between.
+  /// Whether applying these options takes two calls, one for local reads and one for the other
+  /// settings. The change can then fail in between.
   boolean takesTwoSteps() {
     return localReads.text != null && !hasNoSettings();
   }
@@ -137,7 +138,7 @@ public final class GroupSettingOptions {
         .allMatch(Objects::isNull);
   }
 
-  /// Shows what the options mean for a group that has taken them.
+  /// Prints warnings and the resulting limits, after the options have been applied to a group.
   void explain(QuorateClient client, String name, Output output) {
     int count = replicas == null ? 0 : count(replicas.strip());
     if (count > 0) {
@@ -181,10 +182,12 @@ public final class GroupSettingOptions {
           placement.nodes().stream().map(Placement.Node::zone).toList(),
           replicas != null && count(replicas.strip()) == 0);
     } catch (QuorateException e) {
-      return List.of(); // the change has taken effect, so only the warning is missing
+      return List.of(); // the change has taken effect, so a failed query only costs the warning
     }
   }
 
+  /// Returns warnings about zone settings that the cluster's nodes cannot satisfy.
+  ///
   /// @param voters the group's number of voters; 0 if it has the voters of `default`
   /// @param ofNodes the zone of each node
   /// @param wantsDefault whether the command has asked for the voters of `default`
@@ -235,7 +238,8 @@ public final class GroupSettingOptions {
                   && placement.node(member.nodeId()).filter(Placement.Node::isDrained).isEmpty())
           .count();
     } catch (QuorateException e) {
-      return Long.MAX_VALUE; // the change has taken effect, so only the warning is missing
+      // the change has taken effect, so a failed query only costs the warning
+      return Long.MAX_VALUE;
     }
   }
 
@@ -302,6 +306,8 @@ public final class GroupSettingOptions {
         : limits;
   }
 
+  /// Converts the values on the command line to the client's options for a group.
+  ///
   /// @throws UsageException if a value is not valid
   GroupOptions parse() {
     var options = localReads.delay().map(GroupOptions.NONE::localReads).orElse(GroupOptions.NONE);

@@ -7,7 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The option `--local-reads`.
+/// The option `--local-reads`, which lets each replica serve linearizable reads without a round
+/// trip, at the cost of a delay for each write.
 final class LocalReadsOption {
   private static final Duration MAX_DELAY = Duration.ofMillis(Era.Options.MAX_LOCAL_READS_MILLIS);
 
@@ -21,13 +22,16 @@ final class LocalReadsOption {
               + " synchronized. Not for the group default.")
   @Nullable String text;
 
-  /// Confirms a delay with its unit, because the option takes a number without one too.
+  /// Returns a message that confirms the delay of local reads. It names the unit, because the
+  /// option also takes a number without one.
   static String describe(Duration delay) {
     return delay.isZero()
         ? "Local reads are off."
         : "Local reads are on. Each write takes %s ms longer.".formatted(delay.toMillis());
   }
 
+  /// Returns the delay that the option sets, or nothing if the option is not given.
+  ///
   /// @throws UsageException if the value is not valid
   Optional<Duration> delay() {
     return Optional.ofNullable(text)

@@ -76,6 +76,8 @@ public final class MachineCommand extends CommandGroup {
       return isComplete ? 0 : 1;
     }
 
+    /// Adds the status of each group's machine to `machines`.
+    ///
     /// @return false if a group did not answer
     private boolean readAll(QuorateClient client, Map<String, MachineStatus> machines)
         throws IOException {
@@ -184,7 +186,8 @@ public final class MachineCommand extends CommandGroup {
       return number.isPresent() ? Long.toString(number.getAsLong()) : "unknown";
     }
 
-    /// Such as `1 of version 1, 2 of version 2`.
+    /// Describes how many copies of the machine run each version, such as `1 of version 1, 2 of
+    /// version 2`.
     private static String copies(MachineStatus machine) {
       var counts = new TreeMap<Integer, Integer>();
       machine.copies().forEach(copy -> counts.merge(copy.version(), 1, Integer::sum));

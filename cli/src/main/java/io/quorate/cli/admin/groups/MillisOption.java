@@ -9,6 +9,8 @@ import java.util.Locale;
 final class MillisOption {
   private MillisOption() {}
 
+  /// Parses the value of an option as a duration in whole milliseconds.
+  ///
   /// @param noun what the option sets, for the error message
   /// @throws UsageException if the value is not valid
   static Duration parse(String option, String text, String noun, Duration most) {
@@ -22,7 +24,7 @@ final class MillisOption {
         return time;
       }
     } catch (IllegalArgumentException e) {
-      // Reported below.
+      // The usage error below also covers text that is no duration.
     }
     throw UsageException.mustBe(
         option,

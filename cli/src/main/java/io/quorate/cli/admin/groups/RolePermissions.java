@@ -24,8 +24,8 @@ final class RolePermissions {
     }
   }
 
-  /// The roles that have lost their permissions. A tenant's own roles are not among them, because
-  /// they have moved to the new group.
+  /// Returns the roles that have lost their permissions through the replacement of the group. A
+  /// tenant's own roles are not among them, because they have moved to the new group.
   Set<String> lost() {
     byRole.keySet().removeIf(role -> !auth.permissionsOf(role).isEmpty());
     return roles();
@@ -35,7 +35,7 @@ final class RolePermissions {
     return byRole.keySet();
   }
 
-  /// Grants the saved permissions in the group that has the name at this time.
+  /// Grants the saved permissions again, in whichever group now has the name of the old group.
   void grantAgain() {
     byRole.forEach((role, permissions) ->
         permissions.forEach(each -> auth.grantPermission(role, each.access(), each.range())));

@@ -11,8 +11,8 @@ import io.quorate.client.QuorateException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Does the same at each node, and prints the time that it took. Leaves out the nodes that refuse
-/// because the group is placed elsewhere.
+/// Runs the same task at each node, and prints how long it took there. Nodes that refuse because
+/// the group is placed elsewhere are left out.
 public final class EachNode {
   /// What to do at a node.
   public interface Task {
@@ -23,7 +23,9 @@ public final class EachNode {
 
   private EachNode() {}
 
-  /// @param done describes success, such as `healthy`
+  /// Runs the task at each node, and prints the outcome for each.
+  ///
+  /// @param done the word that describes success, such as `healthy`
   /// @return the exit code
   public static int run(ClusterOptions cluster, Output output, String done, Task task) {
     var problems = new ArrayList<String>();

@@ -18,7 +18,7 @@ public record GroupAlarm(String group, Alarm alarm) {
     return group.alarms().stream().map(each -> new GroupAlarm(group.name(), each));
   }
 
-  /// The alarms of the group that the command names, or else of all groups.
+  /// Returns the alarms of the group that the command names, or of all groups if it names none.
   public static List<GroupAlarm> raised(ClusterOptions cluster, QuorateClient client) {
     if (cluster.coversAll()) {
       try {
@@ -34,7 +34,8 @@ public record GroupAlarm(String group, Alarm alarm) {
         .toList();
   }
 
-  /// Whether the server is an etcd, which counts as having only the group `default`.
+  /// Whether a failure shows that the server is an etcd, which counts as having only the group
+  /// `default`.
   public static boolean hasNoGroups(QuorateException failure) {
     return failure.code().equals("UNIMPLEMENTED");
   }

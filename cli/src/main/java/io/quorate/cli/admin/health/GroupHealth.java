@@ -11,17 +11,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 
-/// The problems of groups, found in what each node knows about them.
+/// Finds the problems of groups, by combining what each node reports about them.
 public final class GroupHealth {
   private static final int MAX_NAMES = 10;
 
-  /// Each group by its name, from the node that has applied the most entries. Other nodes may not
-  /// know yet that an alarm was raised or disarmed.
+  /// The status of each group by its name, as reported by the node that has applied the most
+  /// entries. Other nodes may not know yet that an alarm was raised or disarmed.
   private final Map<String, GroupStatus> newest = new TreeMap<>();
 
   private final Set<String> leaderless = new TreeSet<>();
 
-  /// Adds what a node knows.
+  /// Adds one node's report about its groups.
   ///
   /// @return the problems of this node
   public List<String> add(List<GroupStatus> groups) {
@@ -45,14 +45,14 @@ public final class GroupHealth {
     return problems;
   }
 
-  /// Lists the first names, and the number of the others.
+  /// Lists the first few names, followed by the number of names that are left out.
   public static String names(Collection<String> names) {
     var first = String.join(", ", names.stream().limit(MAX_NAMES).toList());
     int more = names.size() - MAX_NAMES;
     return more > 0 ? "%s and %s more".formatted(first, more) : first;
   }
 
-  /// The groups whose leader a node does not know.
+  /// Returns the groups for which at least one node knows no leader.
   public Set<String> leaderless() {
     return leaderless;
   }
@@ -111,6 +111,8 @@ public final class GroupHealth {
             what);
   }
 
+  /// Describes the difference in data that a corruption alarm reports.
+  ///
   /// @param node the node whose data differ from those of the majority; 0 if no majority of the
   ///   nodes agrees
   private static String difference(long node, String option) {

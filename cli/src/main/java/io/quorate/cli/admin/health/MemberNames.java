@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Members as users name them: by name, or by hexadecimal ID.
+/// Finds and describes members in the way that users name them: by name, or by hexadecimal ID.
 public final class MemberNames {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,19}");
 
@@ -20,7 +20,9 @@ public final class MemberNames {
 
   private MemberNames() {}
 
-  /// @throws UsageException unless exactly one member is meant
+  /// Returns the member that the user has named, by name or by ID.
+  ///
+  /// @throws UsageException unless exactly one member matches
   public static Member find(List<Member> members, String typed) {
     var id = typed.replaceFirst("^(0[xX])?0*", "");
     var found =
@@ -49,7 +51,8 @@ public final class MemberNames {
     return member.name().isEmpty() ? Text.id(member.nodeId()) : member.name();
   }
 
-  /// Such as `n1 (8e9e05c52164694d)`; only the ID for a member that has never started.
+  /// Describes a member by name and ID, such as `n1 (8e9e05c52164694d)`. A member that has never
+  /// started is described by its ID alone.
   public static String describe(Member member) {
     var id = Text.id(member.nodeId());
     return member.name().isEmpty() ? id : "%s (%s)".formatted(member.name(), id);

@@ -7,8 +7,8 @@ import io.quorate.client.QuorateException;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 
-/// Serves a command that asks each node about one group. With placement, it is no problem that a
-/// node has no replica of that group.
+/// Handles nodes without a replica, for a command that asks each node about one group. With
+/// placement, it is normal that a node has no replica of that group.
 public final class MissingReplicas {
 
   private final String group;

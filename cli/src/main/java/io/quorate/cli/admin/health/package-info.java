@@ -1,4 +1,4 @@
-/// What several commands need to know about nodes, replicas and alarms.
+/// Helpers that several commands share to report on nodes, replicas and alarms.
 @NullMarked
 package io.quorate.cli.admin.health;
 

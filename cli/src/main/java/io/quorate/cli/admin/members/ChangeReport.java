@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 
-/// Describes the changes under way.
+/// Describes the changes of members and replicas that are under way.
 public final class ChangeReport {
   private ChangeReport() {}
 
-  /// One line for each node that changes, and one for all groups with the same remaining steps.
+  /// Returns one line for each node that is changing, and one line for each set of groups that have
+  /// the same remaining steps.
   public static List<String> lines(Placement placement, Predicate<String> coversGroup) {
     var changes = placement.changes();
     var lines = new ArrayList<String>();
@@ -58,8 +59,8 @@ public final class ChangeReport {
     int groups = all.changes().groupCount();
     int planned =
         all.node(node.member().nodeId()).map(Placement.Node::plannedGroups).orElse(groups);
-    // The total is estimated as the size of the largest node. That estimate holds only if the
-    // joining node gets all groups.
+    // The total that a joining node must receive is estimated as the size of the largest node. That
+    // estimate holds only if the joining node gets all groups.
     long total =
         planned < groups
             ? 0

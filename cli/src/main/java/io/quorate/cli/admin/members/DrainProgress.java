@@ -8,14 +8,14 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How far the drain of a member is.
+/// The progress of draining a member.
 ///
-/// @param lines describe it
+/// @param lines the text that describes the progress
 public record DrainProgress(Step step, List<String> lines) {
   private static final int MAX_CHANGE_LINES = 4;
 
   public enum Step {
-    /// No node answered.
+    /// The progress is unknown, because no node answered.
     UNKNOWN,
     /// The node that answered has not seen the drain.
     UNMARKED,
@@ -23,6 +23,8 @@ public record DrainProgress(Step step, List<String> lines) {
     DONE
   }
 
+  /// Derives the progress of a drain from the current placement.
+  ///
   /// @param waiting the groups whose moves cannot begin
   public static DrainProgress of(
       String name, long node, Placement placement, List<Changes.Group> waiting) {

@@ -8,7 +8,10 @@ import java.util.List;
 final class JoinFlags {
   private JoinFlags() {}
 
-  /// @param members may include the joining one, and the one that it replaces
+  /// Returns the flags for the node that joins.
+  ///
+  /// @param members the cluster's members, which may include the joining member and the one that it
+  ///   replaces
   static List<String> of(String name, List<String> peerUrls, List<Member> members) {
     var peers = new ArrayList<String>();
     for (var member : members) {

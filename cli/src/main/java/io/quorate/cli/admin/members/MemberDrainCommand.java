@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 final class MemberDrainCommand extends ClusterCommand {
   private static final Duration POLL = Duration.ofMillis(250);
 
-  /// The shortest time between two entries of a log.
+  /// The shortest time between two reports of the drain's progress, when they are printed as a log.
   private static final Duration LOG_INTERVAL = Duration.ofSeconds(2);
 
   /// After this many answers in a row that do not show the node as drained, the drain counts as
@@ -71,6 +71,8 @@ final class MemberDrainCommand extends ClusterCommand {
     output.result(Json.object("node", Text.id(node), "drained", !undoes, "done", isDone), text);
   }
 
+  /// Shows the progress of the drain until it has ended.
+  ///
   /// @return false if the node is no longer marked as drained, because the drain was undone
   private boolean await(Membership membership, long node) throws InterruptedException {
     var farewell =

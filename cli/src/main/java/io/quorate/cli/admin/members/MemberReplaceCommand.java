@@ -86,6 +86,8 @@ final class MemberReplaceCommand extends ClusterCommand {
     }
   }
 
+  /// Shows the progress of the replacement until it has ended.
+  ///
   /// @return false if the new member was removed
   private boolean await(Membership membership, Replacement replacement)
       throws InterruptedException {
@@ -116,8 +118,8 @@ final class MemberReplaceCommand extends ClusterCommand {
     }
   }
 
-  /// Whether the new member was removed. A linearizable list decides that, because a node that lags
-  /// does not know the new member either.
+  /// Whether the new member was removed. This takes a linearizable list of the members, because a
+  /// lagging node would also not list the new member.
   private static boolean isRemoved(Membership membership, Replacement replacement) {
     try {
       return membership.list().stream().noneMatch(each -> each.nodeId() == replacement.newNodeId());

@@ -52,7 +52,7 @@ public final class MoveLeaderCommand extends ClusterCommand {
     try {
       placement = client.inGroup(GroupEntry.DEFAULT).membership().placement();
     } catch (QuorateException e) {
-      return; // the caller still reports the refusal
+      return; // the caller reports the refusal even without this explanation
     }
     var group = placement.group(cluster.groupName()).orElse(null);
     if (group != null && !group.voters().contains(target.nodeId())) {
@@ -69,7 +69,8 @@ public final class MoveLeaderCommand extends ClusterCommand {
     }
   }
 
-  /// The endpoint that leads. Another one would refuse the request.
+  /// Returns the client of the endpoint that leads, because any other endpoint would refuse to move
+  /// the leadership.
   private static QuorateClient leader(QuorateClient client) {
     for (int i = 0; i < client.addresses().size(); i++) {
       try {
@@ -78,9 +79,9 @@ public final class MoveLeaderCommand extends ClusterCommand {
           return client.only(i);
         }
       } catch (QuorateException e) {
-        // Another endpoint may lead.
+        // This endpoint does not answer, but another one may be the leader.
       }
     }
-    return client; // its refusal will say why no leader was found
+    return client; // the request will then be refused, with the reason why no leader was found
   }
 }

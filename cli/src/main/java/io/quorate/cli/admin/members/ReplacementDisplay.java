@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Shows the progress of a replacement: in place on a terminal, and otherwise as a log on stderr.
 final class ReplacementDisplay {
-  /// The shortest time between two entries of a log about the same step.
+  /// The shortest time between two reports about the same step, when progress is printed as a log.
   private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
 
   /// The time before advice is shown. An empty node that is already running needs a moment to join,
@@ -30,6 +30,8 @@ final class ReplacementDisplay {
     this.screen = output.screen();
   }
 
+  /// Shows the current progress, and the advice for the operator if the step has lasted long.
+  ///
   /// @param now nanoseconds of a monotonic clock
   void show(ReplacementProgress progress, long now) {
     boolean isNewStep = progress.step() != step;
@@ -50,7 +52,8 @@ final class ReplacementDisplay {
     }
     if (!hasAdvised && !progress.advice().isEmpty() && now - stepBegan >= ADVICE_DELAY.toNanos()) {
       hasAdvised = true;
-      progress.advice().forEach(output::note); // a screen would cut the flags off
+      // the advice is printed plainly, because a screen would cut off its flags
+      progress.advice().forEach(output::note);
       screen = output.screen();
     }
   }

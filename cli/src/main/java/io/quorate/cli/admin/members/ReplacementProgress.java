@@ -7,15 +7,16 @@ import io.quorate.client.Replacement;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How far the replacement of a member is.
+/// The progress of replacing a member.
 ///
-/// @param lines describe it
+/// @param lines the text that describes the progress
 /// @param advice what the operator has to do if this step lasts; empty if it ends by itself
 record ReplacementProgress(Step step, List<String> lines, List<String> advice) {
   private static final int MAX_GROUP_LINES = 3;
 
   enum Step {
-    /// The node that answered does not know the new member, or none answered.
+    /// The progress is unknown: no node answered, or the node that answered does not know the new
+    /// member.
     UNKNOWN,
     AWAITING_NODE,
     NODE_DOWN,

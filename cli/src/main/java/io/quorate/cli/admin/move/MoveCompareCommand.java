@@ -9,7 +9,8 @@ import io.quorate.move.ports.ProgressLog;
 import io.quorate.store.cluster.following.Following.Phase;
 import picocli.CommandLine.Command;
 
-/// `quorate move compare`.
+/// The command `quorate move compare`, which compares all keys of an etcd and of the group that
+/// follows it.
 @Command(
     name = "compare",
     description = {
@@ -27,7 +28,7 @@ final class MoveCompareCommand extends MoveStep {
     }
     requireCopy(target);
     try (var etcd = connectToEtcd(target)) {
-      var _ = etcd.revision(); // fails if it is another cluster
+      var _ = etcd.revision(); // this call fails if the endpoints belong to another etcd cluster
       var result =
           Comparison.of(etcd, target, () -> target.load().position().completeRevision(), log);
       var json =

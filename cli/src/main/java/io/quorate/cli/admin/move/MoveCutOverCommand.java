@@ -24,7 +24,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `quorate move cut-over`.
+/// The command `quorate move cut-over`, which lets a group serve in place of the etcd that it
+/// follows.
 @Command(
     name = "cut-over",
     description = {
@@ -134,7 +135,9 @@ final class MoveCutOverCommand extends MoveStep {
         target.state().position().revision());
   }
 
-  /// @param serving which system serves
+  /// Prints the findings of the checks before a cut-over.
+  ///
+  /// @param serving the text that names which system serves the clients
   private int report(Findings findings, String serving) {
     if (output.isJson()) {
       var json = new JsonObject();

@@ -15,7 +15,8 @@ import io.quorate.store.cluster.following.Following.Phase;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// `quorate move follow`.
+/// The command `quorate move follow`, which copies a running etcd and keeps the copy up to date
+/// until the cut-over.
 @Command(
     name = "follow",
     description = {
@@ -62,6 +63,8 @@ final class MoveFollowCommand extends MoveStep {
     return 0;
   }
 
+  /// Loads the state of the target group.
+  ///
   /// @return whether the group exists
   private static boolean load(Target target) {
     try {

@@ -49,6 +49,8 @@ abstract class MoveStep extends ClusterCommand {
     }
   }
 
+  /// Runs this step of the migration against the target group.
+  ///
   /// @return the exit code
   abstract int run(Target target, ProgressLog log);
 
@@ -104,14 +106,15 @@ abstract class MoveStep extends ClusterCommand {
         : "";
   }
 
-  /// Connects to the etcd that the group follows. The state of the target must be loaded before.
+  /// Connects to the etcd that the group follows. The caller must have loaded the state of the
+  /// target.
   Etcd connectToEtcd(Target target) {
     var followed = target.state().source();
     var access = source.access(cluster.access(), followed.endpoints());
     return new Etcd(GrpcNetwork.settingsOf(access), followed.cluster(), clock);
   }
 
-  /// Fails unless the group has a complete copy.
+  /// Fails unless the group has a complete copy of an etcd.
   static void requireCopy(Target target) {
     var phase = target.state().phase();
     if (phase == Phase.NONE) {

@@ -10,7 +10,7 @@ import io.quorate.store.cluster.following.Following.Phase;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `quorate move undo`.
+/// The command `quorate move undo`, which rolls back a migration so that etcd serves again.
 @Command(
     name = "undo",
     description = {

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options for the calls to etcd. Each has the value of the option for Quorate by default,
-/// because both sides usually have the same certificates and users.
+/// The options for the calls to etcd. Each defaults to the value of the corresponding option for
+/// Quorate, because both sides usually have the same certificates and users.
 final class SourceOptions {
   private static final String PASSWORD = "QUORATE_FROM_PASSWORD";
 
@@ -45,7 +45,7 @@ final class SourceOptions {
               + ".")
   String user = "";
 
-  /// Empty if no user is named.
+  /// Returns the login for etcd, or an empty list if no user is named.
   List<Side.Login> logins() {
     var password = System.getenv(PASSWORD);
     var parts = user.split(":", 2);
@@ -59,7 +59,9 @@ final class SourceOptions {
     return List.of(new Side.Login(user, password));
   }
 
-  /// @param ofQuorate gives the defaults
+  /// Returns the settings for connecting to etcd.
+  ///
+  /// @param ofQuorate the settings for Quorate, which provide the defaults
   /// @param followed the endpoints that the group follows
   Access access(Access ofQuorate, List<String> followed) {
     if (endpoints.isEmpty() && followed.isEmpty()) {

@@ -32,6 +32,8 @@ public final class BackupDownload implements BackupSink, Closeable {
   private final Map<String, Saved> saved = new LinkedHashMap<>();
   private @Nullable SnapshotDownload current;
 
+  /// Prepares the directory for the snapshots.
+  ///
   /// @throws UsageException if the directory cannot be used
   public BackupDownload(Path directory, Output output) {
     this.directory = directory;
@@ -77,7 +79,8 @@ public final class BackupDownload implements BackupSink, Closeable {
     return saved;
   }
 
-  /// Deletes an incomplete file. A save that has failed before its first snapshot leaves nothing.
+  /// Deletes the file of an incomplete download. A save that has failed before its first snapshot
+  /// leaves nothing behind.
   @Override
   public void close() throws IOException {
     try (marker) {

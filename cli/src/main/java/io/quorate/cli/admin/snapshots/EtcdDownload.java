@@ -32,7 +32,7 @@ final class EtcdDownload implements SnapshotSink {
     part.progress("", received, remaining);
   }
 
-  /// Completes the content, after the client has verified the snapshot.
+  /// Completes the file in etcd's format, after the client has verified the snapshot.
   EtcdExport.Result finish(StoreImport.@Nullable Users ofGroup) throws IOException {
     try {
       return export.finish(

@@ -16,9 +16,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the users for the export of a group. Only the snapshot of `default` has any.
+/// Finds the users to include in the export of a group. Only the snapshot of `default` contains
+/// users.
 final class ExportedUsers {
-  /// etcd's default.
+  /// The bcrypt cost for hashing a password, which is etcd's default.
   private static final int BCRYPT_COST = 10;
 
   /// Thrown to end the download of a snapshot as soon as its users have arrived.
@@ -31,10 +32,13 @@ final class ExportedUsers {
     try {
       return client.auth().status().enabled();
     } catch (QuorateException e) {
-      return !e.code().equals("UNIMPLEMENTED"); // etcd 3.4 lacks the call
+      // etcd 3.4 lacks the call that reports the status of authentication
+      return !e.code().equals("UNIMPLEMENTED");
     }
   }
 
+  /// Returns the users to export with the command's group.
+  ///
   /// @return null for `default`, and at the URL of a group, which does not serve `default`
   static StoreImport.@Nullable Users of(SnapshotSource source, ClusterOptions cluster)
       throws IOException {
@@ -52,8 +56,9 @@ final class ExportedUsers {
     }
   }
 
-  /// The users of a tenant at a node of 0.8.0: only the owner. Such a node does not reveal the hash
-  /// of the owner's password, so the password of the command's login is hashed instead.
+  /// Returns the users of a tenant at a node of version 0.8.0, where a tenant has only its owner.
+  /// Such a node does not reveal the hash of the owner's password, so the password of the command's
+  /// login is hashed instead.
   private static TenantUsers ownerAlone(QuorateClient client, ClusterOptions cluster) {
     var home = client.groups().listUsage().getFirst();
     var logins = cluster.access().logins();

@@ -22,11 +22,13 @@ final class PartFile implements Closeable {
   private final Output output;
   private final ExclusiveFile taken;
 
-  /// Deletes the incomplete file at Ctrl-C.
+  /// The shutdown hook that deletes the incomplete file at Ctrl-C.
   private final Thread atExit = new Thread(this::deleteAtExit);
 
   private long shown = System.nanoTime();
 
+  /// Opens `FILE.part` for this command alone.
+  ///
   /// @param output shows the progress
   PartFile(Path file, Output output) {
     this.file = file;
@@ -52,7 +54,7 @@ final class PartFile implements Closeable {
     try {
       taken.delete();
     } catch (IOException e) {
-      // The incomplete file stays, and the next save reuses it.
+      // If the deletion fails, the incomplete file stays, and the next save reuses it.
     }
   }
 
@@ -67,7 +69,7 @@ final class PartFile implements Closeable {
 
   /// Shows the progress on a terminal.
   ///
-  /// @param step follows the name of the file
+  /// @param step the text that is printed after the name of the file
   void progress(String step, long done, long remaining) {
     if (Terminal.isInteractive() && System.nanoTime() - shown > REFRESH_NANOS) {
       shown = System.nanoTime();
@@ -91,14 +93,14 @@ final class PartFile implements Closeable {
     return taken.moveTo(target);
   }
 
-  /// Deletes an incomplete file.
+  /// Releases the file, and deletes it if it is incomplete.
   @Override
   public void close() throws IOException {
     try (taken) {
       taken.delete();
       Runtime.getRuntime().removeShutdownHook(atExit);
     } catch (IllegalStateException e) {
-      // The process is ending already.
+      // The shutdown hook cannot be removed, because the process is ending already.
     }
   }
 }

@@ -21,6 +21,8 @@ public final class RevisionOptions {
       description = "Mark the restored history as compacted. Needs a --bump-revision above 0.")
   boolean markCompacted;
 
+  /// Checks the values of `--bump-revision` and `--mark-compacted`.
+  ///
   /// @throws UsageException if the options do not fit together
   public void check() {
     long number = bump == null ? 0 : bump;

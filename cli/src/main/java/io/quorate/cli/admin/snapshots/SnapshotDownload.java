@@ -11,6 +11,8 @@ import java.nio.file.Path;
 public final class SnapshotDownload implements SnapshotSink, Closeable {
   private final PartFile part;
 
+  /// Prepares the download to `file`.
+  ///
   /// @param output shows the progress
   public SnapshotDownload(Path file, Output output) {
     this.part = new PartFile(file, output);
@@ -29,7 +31,8 @@ public final class SnapshotDownload implements SnapshotSink, Closeable {
     part.progress("", part.channel().position(), remaining);
   }
 
-  /// See [PartFile#complete].
+  /// Makes the downloaded snapshot durable, and gives the file its final name. See
+  /// [PartFile#complete].
   public Path complete() throws IOException {
     return part.complete();
   }

@@ -36,12 +36,14 @@ public final class SnapshotOptions {
     return !skipHashCheck;
   }
 
+  /// Returns the snapshot that the arguments name.
+  ///
   /// @param output shows the progress on stderr
   ClusterSnapshot snapshot(Output output) {
     return new ClusterSnapshot(file, skipHashCheck, progressOn(output));
   }
 
-  /// The snapshot for a command that takes only a single file.
+  /// Returns the named snapshot file, for a command that takes a single file and no directory.
   public SnapshotFile singleFile(Output output) {
     if (Files.isDirectory(file)) {
       throw new UsageException(
@@ -89,7 +91,9 @@ public final class SnapshotOptions {
     }
   }
 
-  /// @param logs ZooKeeper's `dataLogDir`; null if it is the same directory
+  /// Reads the data of ZooKeeper that the arguments name.
+  ///
+  /// @param logs ZooKeeper's `dataLogDir`; null if it is the same directory as the `dataDir`
   public ZooKeeperData zooKeeperData(@Nullable Path logs, Output output) {
     try {
       return new ZooKeeperData(

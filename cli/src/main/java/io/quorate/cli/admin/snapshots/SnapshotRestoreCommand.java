@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `quorate snapshot restore FILE`, with etcdutl's flags.
+/// The command `quorate snapshot restore FILE`, which creates the data directory of a member of a
+/// new cluster. It takes etcdutl's flags.
 @Command(
     name = "restore",
     description = {

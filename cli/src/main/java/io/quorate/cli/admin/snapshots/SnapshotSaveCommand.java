@@ -105,7 +105,8 @@ final class SnapshotSaveCommand extends ClusterCommand {
   }
 
   private void checkName(boolean isDirectory) {
-    // The typed text is needed, because parsing it as a path removes a trailing slash.
+    // The name is checked as the user typed it, because parsing it as a path removes a trailing
+    // slash.
     var typed = spec.positionalParameters().getFirst().originalStringValues().getFirst();
     if (typed.equals("-")) {
       throw new UsageException(
@@ -138,7 +139,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
     output.note("Warning: the snapshot %s. Cause: %s".formatted(risk, why));
   }
 
-  // All groups
+  // The methods below save all groups into a directory.
 
   private int saveAll(List<QuorateClient> endpoints) throws IOException {
     var source = SnapshotSource.firstOf(endpoints);
@@ -154,7 +155,8 @@ final class SnapshotSaveCommand extends ClusterCommand {
     }
   }
 
-  /// Tries the source, and then the later endpoints, because a node may reach only some leaders.
+  /// Saves all groups as of one common moment. It tries the source, and then the later endpoints,
+  /// because a node may reach only some leaders.
   ///
   /// @return null if all groups are saved; otherwise why the source has found no common moment
   private static @Nullable QuorateException saveOneMoment(
@@ -178,6 +180,8 @@ final class SnapshotSaveCommand extends ClusterCommand {
     return doubt;
   }
 
+  /// Saves the groups sequentially, without a common moment.
+  ///
   /// @return the groups that the node could not reach
   private List<String> saveInTurn(QuorateClient client, BackupDownload backup) throws IOException {
     var missing = new ArrayList<String>();
@@ -191,7 +195,8 @@ final class SnapshotSaveCommand extends ClusterCommand {
               "The group %s is not saved, because it was deleted meanwhile."
                   .formatted(group.name()));
         } else if (e.code().equals("UNAVAILABLE")) {
-          SnapshotSource.otherGroups(client); // fails if the node itself is gone
+          // this call fails if the node itself is gone, and not just the group
+          SnapshotSource.otherGroups(client);
           missing.add(group.name());
           output.note(
               ("The group %s is not saved, because no replica of it answers. Start its nodes and"
@@ -230,7 +235,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
     }
   }
 
-  // One group
+  // The methods below save a single group.
 
   private int saveOne(SnapshotSource source) throws IOException {
     if (source.doubt() != null) {

@@ -55,8 +55,8 @@ record SnapshotSource(QuorateClient client, long revision, @Nullable QuorateExce
     }
   }
 
-  /// Counts the groups beside `default`. This also fails soon if the node does not respond, while
-  /// the first piece of a snapshot may take minutes.
+  /// Counts the groups other than `default`. This call also finds out quickly that a node does not
+  /// respond, whereas the first piece of a snapshot may take minutes.
   static int otherGroups(QuorateClient client) {
     try {
       return client.inGroup(GroupEntry.DEFAULT).groups().listSerializable().size() - 1;

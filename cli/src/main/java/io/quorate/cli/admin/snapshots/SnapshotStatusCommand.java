@@ -39,6 +39,8 @@ final class SnapshotStatusCommand extends BaseCommand {
     return 0;
   }
 
+  /// Prints what the snapshots contain, as a table or as JSON.
+  ///
   /// @param allGroups whether there is a snapshot of each group
   /// @param found what the snapshots contain, by the name of the group
   static void print(Output output, boolean allGroups, Map<String, SnapshotFile.Status> found) {

@@ -30,6 +30,8 @@ final class ZooKeeperDownload implements SnapshotSink, Closeable {
   private final ZooKeeperExport export = new ZooKeeperExport();
   private long received;
 
+  /// Creates the directory, or checks that it is empty.
+  ///
   /// @throws UsageException if the directory cannot be used
   ZooKeeperDownload(Path directory, Output output) {
     this.directory = directory;
@@ -75,7 +77,7 @@ final class ZooKeeperDownload implements SnapshotSink, Closeable {
 
   /// Makes the directory complete and durable, after the client has verified the snapshot.
   ///
-  /// @param check may refuse the result before that
+  /// @param check may refuse the result before the directory is completed
   ZooKeeperExport.Result finish(Consumer<ZooKeeperExport.Result> check) throws IOException {
     try {
       var saved = export.finish(Channels.newOutputStream(part.channel()));

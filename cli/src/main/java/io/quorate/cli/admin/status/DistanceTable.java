@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Shows the round trips between the zones, and what a write to a group takes from each.
+/// Shows the round-trip times between the zones, and how long a write to a group takes from each
+/// zone.
 record DistanceTable(String group, List<ZoneDistance> zones) {
-  /// The round trip from which zones count as far apart. The pauses of a busy host can make nodes
-  /// in one room seem a few milliseconds apart.
+  /// The round-trip time at which zones begin to count as far apart. The pauses of a busy host can
+  /// make nodes in one room seem a few milliseconds apart.
   private static final Duration NOTABLE = Duration.ofMillis(10);
 
   boolean isNotable() {

@@ -29,8 +29,8 @@ public final class EndpointCommand extends CommandGroup {
       return EachNode.run(cluster, output, "healthy", Health::read);
     }
 
-    /// Reads a key. A denied permission counts as healthy, as in etcdctl, because a node asks the
-    /// leader before it denies one.
+    /// Checks the health of a node by reading a key. A denied permission counts as healthy, as in
+    /// etcdctl, because a node asks the leader before it denies one.
     private static void read(QuorateClient node) {
       try {
         node.get(ANY);

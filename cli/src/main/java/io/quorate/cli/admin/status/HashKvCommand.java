@@ -102,7 +102,9 @@ public final class HashKvCommand extends ClusterCommand {
     return verdict == Agreement.AGREE && problems.isEmpty() ? 0 : 1;
   }
 
-  /// @param at 0 for the newest revision of each node
+  /// Asks each node for the hash of its keys.
+  ///
+  /// @param at the revision to hash, or 0 for the newest revision of each node
   private List<Row> hashes(QuorateClient client, long at, List<String> problems) {
     var rows = new ArrayList<Row>();
     var missing = new MissingReplicas(cluster.groupName());
@@ -127,7 +129,8 @@ public final class HashKvCommand extends ClusterCommand {
       try {
         newest = Math.min(newest, client.only(i).get(REVISION).revision());
       } catch (QuorateException e) {
-        // The later call for this node's hash fails too, and reports the failure.
+        // This node's failure is ignored here. The later call for its hash fails too, and reports
+        // the failure.
       }
     }
     return newest == Long.MAX_VALUE ? 0 : newest;

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 
 /// Shows how well the local reads of groups work, and suggests their delay.
 record LocalReadsReport(List<LocalReadsStatus> groups) {
-  /// Groups without local reads share a line for each suggested delay.
+  /// Returns a line for each group with local reads. Groups without local reads share one line for
+  /// each suggested delay.
   List<String> lines() {
     var lines = new ArrayList<String>();
     var bySuggestion = new TreeMap<Long, List<String>>();

@@ -36,7 +36,8 @@ final class PlacementMap {
         placement.groups().stream().filter(group -> coversGroup.test(group.name())).toList();
   }
 
-  /// Empty unless the cluster uses placement or zones.
+  /// Returns the lines of the map of groups and nodes. There are none unless the cluster uses
+  /// placement or zones.
   ///
   /// @param leaders the id of the leading node, by the name of a group
   List<String> lines(ToLongFunction<String> leaders) {
@@ -130,8 +131,8 @@ final class PlacementMap {
     lines.addAll(doubtfulZones());
     var lost = groups.stream().filter(this::lacksMajority).map(Placement.Group::name).toList();
     if (placement.groups().stream().anyMatch(group -> isDefault(group) && lacksMajority(group))) {
-      // Without a quorum of default, no single group can be recovered, and this map may be
-      // outdated.
+      // If the group default has no quorum, none of the other groups can be recovered on its own,
+      // and this map may be outdated.
       lines.add(
           "too many voters of default are down: start them, or see \"A lost quorum\" in"
               + " docs/operations/recovery.md if their data are lost");
@@ -155,7 +156,7 @@ final class PlacementMap {
     return 2 * down.count() >= group.voters().size();
   }
 
-  /// Zones that are probably mistakes in the flags of nodes.
+  /// Returns warnings about zones that are probably mistakes in the flags of nodes.
   private List<String> doubtfulZones() {
     var lines = new ArrayList<String>();
     var zones =

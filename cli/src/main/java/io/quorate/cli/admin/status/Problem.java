@@ -11,7 +11,7 @@ import java.util.List;
 ///
 /// @param endpoint the node that has the problem; empty if the text stands alone
 record Problem(String endpoint, String text) {
-  /// The problem for a failure. Its message may already name the endpoint.
+  /// Converts a failed call to a problem. The failure's message may already name the endpoint.
   static Problem of(String endpoint, QuorateException failure) {
     var line = ClusterOptions.problem(endpoint, failure);
     var prefix = endpoint + ": ";
@@ -24,7 +24,8 @@ record Problem(String endpoint, String text) {
     return endpoint.isEmpty() ? text : endpoint + ": " + text;
   }
 
-  /// Shows a problem that several nodes have in one line.
+  /// Returns the lines that describe the problems. A problem that several nodes share takes only
+  /// one line.
   static List<String> lines(List<Problem> problems) {
     var endpoints = new LinkedHashMap<String, List<String>>();
     for (var problem : problems) {

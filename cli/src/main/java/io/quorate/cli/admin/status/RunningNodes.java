@@ -9,8 +9,8 @@ import io.quorate.client.QuorateException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What `status` can show if its login fails for lack of a quorum: which nodes are running. A node
-/// says nothing else to a caller without a user.
+/// The list of running nodes, which is all that `quorate status` can show if its login fails for
+/// lack of a quorum. A node says nothing else to a caller that is not logged in.
 ///
 /// @param nodes empty if no node can be reached
 record RunningNodes(List<State> nodes) {
@@ -23,6 +23,8 @@ record RunningNodes(List<State> nodes) {
 
   record State(String endpoint, String state) {}
 
+  /// Asks each endpoint whether its node is running.
+  ///
   /// @param anonymous a client without a password
   static RunningNodes ask(QuorateClient anonymous) {
     var nodes = new ArrayList<State>();
@@ -33,7 +35,7 @@ record RunningNodes(List<State> nodes) {
     return reachesNone ? NONE : new RunningNodes(nodes);
   }
 
-  /// A table and the advice.
+  /// Returns a table of the nodes' states, followed by advice on how to see more without a quorum.
   List<String> lines() {
     if (nodes.isEmpty()) {
       return List.of();

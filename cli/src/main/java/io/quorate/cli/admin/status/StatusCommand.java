@@ -82,7 +82,8 @@ public final class StatusCommand extends ClusterCommand {
     }
   }
 
-  /// On a terminal, each view replaces the last one.
+  /// Shows the status of the cluster again and again. On a terminal, each view replaces the
+  /// previous one.
   private int watch(QuorateClient client) throws InterruptedException {
     var screen = output.screen();
     while (true) {

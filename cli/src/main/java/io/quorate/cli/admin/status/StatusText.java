@@ -13,18 +13,19 @@ import java.util.stream.Stream;
 
 /// The output of `quorate status` for people.
 ///
-/// @param showsMap whether the map is shown even if all is well
+/// @param showsMap whether the map of groups and nodes is shown even if all is well
 record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
   private static final String GREEN = "\u001b[32m";
   private static final String RED = "\u001b[31m";
   private static final String PLAIN = "\u001b[0m";
 
-  /// The lines for stdout.
+  /// Returns the lines of the status that go to stdout: the table of replicas, and the sections
+  /// below it.
   List<String> lines() {
     return Stream.concat(tableLines().stream(), planLines().stream()).toList();
   }
 
-  /// The warnings and the problems.
+  /// Returns the lines that list the cluster's warnings and problems.
   List<String> notes() {
     return Stream.concat(warningLines().stream(), Problem.lines(view.problems()).stream()).toList();
   }
@@ -49,7 +50,8 @@ record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
     return lines;
   }
 
-  /// The summary, the trees, the changes under way, the map of groups and nodes, and the distances.
+  /// Returns the lines below the table: the summary, the trees, the changes under way, the map of
+  /// groups and nodes, and the distances.
   private List<String> planLines() {
     var lines = new ArrayList<>(view.runningNodes().lines());
     view.summary().ifPresent(summary -> lines.addAll(summary.lines()));
@@ -78,7 +80,7 @@ record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
     return lines;
   }
 
-  /// A warning of several nodes is shown once.
+  /// Returns the lines for all warnings. A warning that several nodes report is shown once.
   private List<String> warningLines() {
     var lines = new ArrayList<String>();
     view.nodeWarnings()
@@ -131,8 +133,8 @@ record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
     return table;
   }
 
-  /// The text of the column ROLE. The phase of Multi-Paxos ends with a ballot, which is left out if
-  /// the column TERM shows the same.
+  /// Returns the text of the column ROLE. For Multi-Paxos, the description of the phase ends with a
+  /// ballot, which is left out if the column TERM shows the same ballot.
   static String role(String role, String phase, String term) {
     var text = phase.isEmpty() ? role : role + ", " + phase;
     var ballot = ", ballot " + term;

@@ -22,7 +22,7 @@ final class SummaryReport {
   private static final int BUSIEST = 3;
   private static final int LATEST_MOVES = 5;
 
-  /// Older moves are only in the JSON.
+  /// The maximum age of a move that the summary lists. Older moves appear only in the JSON output.
   private static final Duration RECENT = Duration.ofHours(1);
 
   private final ClusterSummary summary;
@@ -35,7 +35,8 @@ final class SummaryReport {
     this.coversGroup = coversGroup;
   }
 
-  /// Such as `41%`; empty if the size of the disk is not known.
+  /// Returns how full a node's disk is, such as `41%`, or nothing if the size of the disk is not
+  /// known.
   Optional<String> diskUsed(long nodeId) {
     return summary
         .node(nodeId)

@@ -30,9 +30,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Asks the nodes for all that `quorate status` shows.
+/// Asks the nodes for everything that `quorate status` shows.
 final class Survey {
-  /// A group that uses a larger share of its quota gets a warning, as in the console.
+  /// The share of its quota above which a group gets a warning, as in the console.
   private static final double NEARLY_FULL = 0.8;
 
   private static final Placement UNKNOWN =
@@ -44,11 +44,11 @@ final class Survey {
     }
   }
 
-  /// What all nodes said at one time.
+  /// The state of the cluster as all nodes reported it in one survey.
   ///
   /// @param furthest the highest index that a node had decided when it was first asked
   /// @param nodeWarnings the endpoints that give each warning
-  /// @param summary only root gets it
+  /// @param summary the summary of the cluster, which only root gets
   /// @param runningNodes replaces the table if the login needs a missing quorum
   record View(
       List<Row> rows,
@@ -71,7 +71,7 @@ final class Survey {
     }
   }
 
-  /// What one node said.
+  /// One node's answers to the survey.
   private record Answer(
       String endpoint,
       List<Row> rows,
@@ -194,8 +194,8 @@ final class Survey {
     }
   }
 
-  /// The time since the last corruption check. Each node is asked, because one that has restarted
-  /// knows no earlier check.
+  /// Returns the time since the last corruption check. Each node is asked, because a node that has
+  /// restarted has no record of an earlier check.
   private Optional<Duration> sinceCheck(QuorateClient client, List<Row> rows) {
     Function<QuorateClient, Optional<Duration>> question =
         node -> Optional.ofNullable(node.groups().timesSinceCheck().get(cluster.groupName()));
@@ -283,7 +283,8 @@ final class Survey {
     return List.copyOf(lines);
   }
 
-  /// Asks the node that has applied the most entries, because the others may miss changes.
+  /// Sends a question to the node that has applied the most entries, because the other nodes may
+  /// not have seen recent changes.
   private static <T> T askFurthest(
       QuorateClient client, List<Row> rows, Function<QuorateClient, T> question, T otherwise) {
     var furthestFirst = Comparator.comparingLong((Row row) -> row.replica().applied()).reversed();
@@ -291,7 +292,8 @@ final class Survey {
       try {
         return question.apply(client.only(client.addresses().indexOf(row.endpoint())));
       } catch (QuorateException e) {
-        // etcd lacks the call. If a node has just failed, another one may answer.
+        // The failure is ignored: the server may be an etcd, which lacks the call, or the node may
+        // have just failed, and another one may answer.
       }
     }
     return otherwise;
@@ -319,8 +321,8 @@ final class Survey {
     return answer;
   }
 
-  /// What a node knows about the groups that this command covers. It takes one request for any
-  /// number of groups.
+  /// Returns what a node knows about the groups that this command covers. This takes one request
+  /// for any number of groups.
   private List<GroupStatus> groups(QuorateClient client, NodeStatus node) {
     try {
       return client.groups().listSerializable().stream()

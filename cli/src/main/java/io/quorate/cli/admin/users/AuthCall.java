@@ -22,7 +22,8 @@ abstract class AuthCall extends ClusterCommand {
 
   abstract void run(Auth auth) throws IOException;
 
-  /// Explains an error that the cluster uses for several mistakes.
+  /// Returns this command's explanation of the error `INVALID_AUTH_MANAGEMENT`, which the cluster
+  /// uses for several different mistakes.
   String whyInvalid() {
     return "the user root and its role root must stay while authentication is on: run quorate auth"
         + " disable first";

@@ -35,7 +35,8 @@ import picocli.CommandLine.Option;
     footer = {"", "Example: quorate certs --node n1=10.0.0.1 --node n2=10.0.0.2 --client root"},
     exitCodeList = {"0:done", "1:a file cannot be written", "2:wrong usage, or a file exists"})
 public final class CertsCommand extends BaseCommand {
-  /// A valid name. A certificate's common name has at most 64 characters (RFC 5280).
+  /// The pattern of a valid name for a certificate. A certificate's common name has at most 64
+  /// characters (RFC 5280).
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.:@-]{0,63}");
 
   private static final Pattern HOST_NAME =
@@ -118,7 +119,7 @@ public final class CertsCommand extends BaseCommand {
     return host;
   }
 
-  /// Finds the mistakes before a file is written.
+  /// Checks the options, so that mistakes are found before any file is written.
   private void check(List<String> names) {
     if (names.isEmpty() && revoked.isEmpty()) {
       throw new UsageException(

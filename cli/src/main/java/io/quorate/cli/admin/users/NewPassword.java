@@ -7,7 +7,7 @@ import java.nio.charset.CharacterCodingException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The sources of a user's new password.
+/// Obtains a user's new password from an option, from the terminal or from stdin.
 final class NewPassword {
   @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The new password.")
   @Nullable String given;
@@ -19,7 +19,9 @@ final class NewPassword {
               + " line of stdin.")
   @Nullable Boolean isInteractive;
 
-  /// @throws UsageException if there is none, or it is empty
+  /// Returns the new password of `user`.
+  ///
+  /// @throws UsageException if no password is given, or it is empty
   String read(String user) throws IOException {
     if (given != null) {
       return checked(given);

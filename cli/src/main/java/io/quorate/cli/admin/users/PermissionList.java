@@ -16,7 +16,8 @@ import java.util.Locale;
 final class PermissionList {
   private static final KeyRange ALL = KeyRange.prefix(ByteSequence.EMPTY);
 
-  /// The role `root` allows everything, even if it was never added.
+  /// The permissions that are shown for the role `root`. That role allows everything, even if it
+  /// was never added.
   static final List<Permission> OF_ROOT = List.of(new Permission(Permission.Access.READWRITE, ALL));
 
   private final Table table = new Table("ROLE", "GROUP", "ACCESS", "KEYS");
@@ -35,7 +36,9 @@ final class PermissionList {
     }
   }
 
-  /// @param object gets the permissions, if the output is JSON
+  /// Prints the collected permissions, as a table or as JSON.
+  ///
+  /// @param object receives the permissions, if the output is JSON
   void print(Output output, JsonObject object) {
     if (output.isJson()) {
       object.add("permissions", array);

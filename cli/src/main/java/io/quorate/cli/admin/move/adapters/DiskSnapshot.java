@@ -22,7 +22,8 @@ final class DiskSnapshot implements Scratch.Snapshot {
   private final SeekableByteChannel file;
   private final MessageDigest digest = SnapshotFormat.digest();
 
-  /// The last bytes are not hashed yet, because they may be the checksum.
+  /// The last bytes that have arrived. They are not hashed yet, because they may be the snapshot's
+  /// checksum.
   private ByteString trailer = ByteString.EMPTY;
 
   DiskSnapshot(SpoolDirectory directory, SeekableByteChannel file) {
@@ -48,7 +49,7 @@ final class DiskSnapshot implements Scratch.Snapshot {
   @Override
   public void verify() {
     try {
-      var _ = new EtcdSnapshot(file); // checks the format and the length
+      var _ = new EtcdSnapshot(file); // opening the snapshot checks its format and its length
       if (!trailer.equals(ByteString.copyFrom(digest.digest()))) {
         throw new MalformedException("its SHA-256 checksum does not match");
       }
@@ -73,7 +74,8 @@ final class DiskSnapshot implements Scratch.Snapshot {
     var sink =
         new StoreImport.Sink() {
           @Override
-          public void lease(long id, long ttlSeconds) {} // the running etcd has newer ones
+          // the snapshot's leases are ignored, because the running etcd has newer ones
+          public void lease(long id, long ttlSeconds) {}
 
           @Override
           public void change(Version version, Bytes key, Bytes value) {

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A queue on disk, whose producer has a thread of its own.
 final class DiskSpool implements Scratch.Spool {
-  /// A file is released when it has reached this size, and was read to its end.
+  /// The size of one file of the queue. A file is released when it has reached this size and has
+  /// been read to its end.
   private static final long FILE_BYTES = 64 << 20;
 
-  /// Above this size, the writer waits for the reader.
+  /// The maximum size of the queue. Above it, the writer waits for the reader.
   private static final long MAX_BYTES = 8L << 30;
 
   private final SpoolDirectory directory;

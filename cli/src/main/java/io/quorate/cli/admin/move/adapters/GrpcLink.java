@@ -46,7 +46,8 @@ final class GrpcLink implements Link {
   /// The limit for an HTTP page. The metrics of etcd are far smaller.
   private static final int MAX_PAGE_BYTES = 8 << 20;
 
-  /// etcd closes a connection that pings more often than every five seconds.
+  /// The interval of keep-alive pings. etcd closes a connection that pings more often than every
+  /// five seconds.
   private static final int PING_SECONDS = 10;
 
   private final Url url;
@@ -90,8 +91,8 @@ final class GrpcLink implements Link {
     return channel;
   }
 
-  /// Reads the files again for each connection, because certificates are renewed during a long
-  /// move.
+  /// Loads the TLS files. They are read again for each connection, because certificates are renewed
+  /// during a long move.
   private SslContext loadTls() {
     try {
       tls = requireNonNull(settings.load(List.of(url.toString()))).ofJdk();

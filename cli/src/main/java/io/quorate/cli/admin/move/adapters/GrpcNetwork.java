@@ -12,9 +12,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/// Connects with the TLS options of one side.
+/// Opens connections with the TLS options of one side of the migration, either etcd or Quorate.
 public record GrpcNetwork(TlsSettings tls) implements Network {
-  /// What the options say about one side.
+  /// Converts the command's options for one side of the migration, etcd or Quorate, to that side's
+  /// settings.
   public static Side.Settings settingsOf(Access access) {
     List<String> addresses;
     try {

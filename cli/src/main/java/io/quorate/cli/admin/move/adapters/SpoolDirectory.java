@@ -13,7 +13,8 @@ import java.nio.file.StandardOpenOption;
 
 /// Keeps data in files without names, so that a killed command leaves nothing behind.
 public record SpoolDirectory(Path path, ProgressLog log) implements Scratch {
-  /// Fails before the work begins if the directory is not usable.
+  /// Checks that files can be created in the directory, so that an unusable directory fails the
+  /// command before the work begins.
   public void check() {
     try {
       newFile().close();

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the responses of a streaming call. It requests the next one only when the last one was
-/// taken.
+/// Receives the responses of a streaming call. It requests the next response only when the caller
+/// has taken the previous one.
 final class StreamedResponses<A> extends ClientCall.Listener<A> implements Link.Responses<A> {
   private final ClientCall<?, A> call;
   private final BiFunction<Status, Metadata, MoveException> toFailure;
@@ -19,7 +19,7 @@ final class StreamedResponses<A> extends ClientCall.Listener<A> implements Link.
   private @Nullable Status end;
   private Metadata trailers = new Metadata();
 
-  /// Starts the call.
+  /// Starts the streaming call, and requests its first response.
   StreamedResponses(ClientCall<?, A> call, BiFunction<Status, Metadata, MoveException> toFailure) {
     this.call = call;
     this.toFailure = toFailure;

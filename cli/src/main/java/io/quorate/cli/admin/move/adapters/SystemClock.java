@@ -6,7 +6,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 
-/// The time and the randomness of this process.
+/// The real clock and the source of random numbers for a migration.
 public final class SystemClock implements Clock {
   private final SecureRandom random = new SecureRandom();
 

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads and imports the users of a tenant with the calls of a migration, which carry the hashes of
 /// passwords. The Java client does not offer them.
 public record TenantCalls(ClusterOptions cluster, String group) {
+  /// Reads the users and roles of the tenant.
+  ///
   /// @return null while some node is too old for the users of tenants
   public @Nullable TenantUsers read() {
     return call(Target::readTenant);
@@ -33,7 +35,7 @@ public record TenantCalls(ClusterOptions cluster, String group) {
     }
   }
 
-  /// The tenant keeps its other users and roles.
+  /// Adds the imported users and roles to the tenant, which keeps its other users and roles.
   ///
   /// @return the users whose password hashes are too costly
   public List<String> add(TenantImport imported) {
