@@ -13,9 +13,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/// Lets this JVM compile the code of the scenes `objects`, `clients` and `trees` before any row
-/// counts. It calls each of the systems, because their answers take different paths. Each has only
-/// one node here, which leaves more CPU time to the compilers.
+/// Warms up the load generator: lets this JVM compile the code of the scenes `objects`, `clients`
+/// and `trees` before any result is recorded. It calls each of the systems, because their answers
+/// take different code paths. Each system has only one node here, which leaves more CPU time to the
+/// JIT compilers.
 final class GeneratorWarmUp {
   private static final Duration MAX_LOAD = Duration.ofSeconds(34);
   private static final Duration MAX_REST = Duration.ofSeconds(3);
@@ -27,7 +28,7 @@ final class GeneratorWarmUp {
   private final long start = System.nanoTime();
   private final Duration load;
 
-  /// A part is one scene with one system.
+  /// The number of parts of the warm-up that are still to run. A part is one scene with one system.
   private long partsLeft;
 
   private GeneratorWarmUp(Options options) {

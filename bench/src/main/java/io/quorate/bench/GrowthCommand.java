@@ -28,7 +28,8 @@ public final class GrowthCommand implements Callable<Integer> {
   private static final int REPLICAS = 3;
   private static final long NANOS = 2_000_000_000L;
 
-  /// The work of a larger cluster without placement takes too long to simulate.
+  /// The largest cluster that is also simulated without placement. A larger one would take too long
+  /// to simulate.
   private static final int MAX_UNPLACED = 9;
 
   @Option(names = "--nodes", split = ",", paramLabel = "N", description = "Sizes of the cluster.")

@@ -61,7 +61,7 @@ public final class Main implements Callable<Integer> {
     return 0;
   }
 
-  /// Starts this program again, with the same arguments.
+  /// Starts this program again on a private network, with the same arguments.
   private int runOnPrivateNetwork() throws IOException, InterruptedException {
     var command = new ArrayList<String>();
     command.add(ProcessHandle.current().info().command().orElseThrow());
@@ -101,7 +101,7 @@ public final class Main implements Callable<Integer> {
             turn.calmClusters(links);
           }
         } finally {
-          Sample.write(table.samples(), options.dataFile); // a failure does not lose them
+          Sample.write(table.samples(), options.dataFile); // keeps the samples after a failure too
         }
         elections += turn.elections();
       }
@@ -117,7 +117,8 @@ public final class Main implements Callable<Integer> {
     Files.writeString(options.markdown, report.markdown() + summary);
   }
 
-  /// With `--baseline`, that build is the peer, and ZooKeeper's protocol is left out.
+  /// Runs the scene `features`, and returns its ranking. With `--baseline`, Quorate is compared
+  /// with that build instead of etcd, and ZooKeeper's protocol is left out.
   private String features(Table table) throws Exception {
     var scene = new Features(table, options.rows, options.warmUp());
     var peer = options.baseline == null ? Product.ETCD : Product.BASELINE;
@@ -145,7 +146,8 @@ public final class Main implements Callable<Integer> {
     return scene.ranking().markdown();
   }
 
-  /// The order alternates, because the speed of a machine drifts.
+  /// Returns the systems in the order for a round. The order alternates between rounds, because the
+  /// speed of a machine drifts.
   static <T> List<T> inOrderOf(int round, List<T> systems) {
     return round % 2 == 1 ? systems : systems.reversed();
   }

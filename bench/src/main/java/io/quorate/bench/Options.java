@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 
 /// The options of the command line, and the sizes and programs that follow from them.
 final class Options {
-  /// Holds the data of the nodes.
+  /// The directory that holds the data of the nodes.
   static final Path DATA = Path.of("target", "bench").toAbsolutePath();
 
   private static final int OBJECT_KEYS = 50_000;
@@ -239,8 +239,8 @@ final class Options {
     return rounds > 0 ? rounds : quick ? 1 : 3;
   }
 
-  /// The scenes of a round. Those of `--once` run in the last round, so that their failure costs no
-  /// other round.
+  /// Returns the scenes that run in a round. The scenes named by `--once` run only in the last
+  /// round, so that a failure in one of them does not cost the other rounds.
   Set<Scene> scenesOf(int round) {
     var result = EnumSet.copyOf(scenes);
     if (round < lastRound()) {
@@ -276,7 +276,7 @@ final class Options {
         : new TreeNodes(withoutQuota(system), DATA, Contender.NODES);
   }
 
-  /// Whether a scene needs hosts with links of their own.
+  /// Returns whether any selected scene needs hosts with network links of their own.
   boolean needsHosts() {
     return Stream.of(Scene.REGIONS, Scene.SICK, Scene.CALM).anyMatch(scenes::contains);
   }

@@ -4,21 +4,24 @@ import io.quorate.bench.systems.Contender.Product;
 
 /// The benchmark scenarios, called *scenes*, in the order in which they run.
 enum Scene {
-  /// Creations, updates, counts, lists and watches of objects of some kilobytes.
+  /// Measures creations, updates, counts, lists and watches of objects of a few kilobytes.
   OBJECTS,
-  /// Small writes, reads and watches through the Java client of each system, also of ZooKeeper.
+  /// Measures small writes, reads and watches through the Java client of each system, including
+  /// ZooKeeper.
   CLIENTS,
-  /// ZooKeeper's Java client against a tree of Quorate and against ZooKeeper, and the pause after a
-  /// server is killed.
+  /// Measures ZooKeeper's Java client against a Quorate tree and against ZooKeeper, and the pause
+  /// after a server is killed.
   TREES,
-  /// The CPU time on the node loop, without and with client loops. Only Quorate has them.
+  /// Measures the CPU time on the node loop, with and without client loops. Only Quorate has client
+  /// loops.
   LOOPS,
-  /// Two minutes of 50 puts per second on a new cluster: latency, CPU time and memory.
+  /// Measures latency, CPU time and memory during two minutes of 50 puts per second on a new
+  /// cluster.
   LIGHT,
 
-  /// Three rows of [#LOAD], in less time.
+  /// A shorter version of [#LOAD], which measures only three of its rows.
   SMALL,
-  /// Every kind of request, through leader and follower.
+  /// Measures every kind of request, sent to the leader and to a follower.
   LOAD,
   /// Puts of the Java client with and without a session.
   SESSIONS,
@@ -26,48 +29,54 @@ enum Scene {
   TRANSACTIONS,
   /// Puts to several groups at the same time.
   GROUPS,
-  /// Puts and gets of a placed group at its replicas, forwarded, and routed by the Java client.
+  /// Measures puts and gets for a placed group in three ways: sent to its replicas, forwarded by
+  /// another node, and routed by the Java client.
   PLACED,
   /// The time without writes after the leader is killed.
   KILL,
-  /// Calls while each node of a warm cluster restarts in turn.
+  /// Measures calls during a rolling restart of a warm cluster.
   ROLLING,
   /// Writes during a switch of protocol, and during the replacement of a node.
   MEMBERS,
-  /// Puts and gets with mutual TLS and a user, beside the same without.
+  /// Compares puts and gets with mutual TLS and a user to the same calls without them.
   SECURITY,
-  /// The latency of one group's owner while another owner floods the cluster. In etcd, the two use
-  /// different key prefixes.
+  /// Measures the latency that one group's owner sees while another owner floods the cluster. In
+  /// etcd, the two owners use different key prefixes.
   NEIGHBOURS,
-  /// Each feature through each interface, ranked from the worst ratio down.
+  /// Times each feature through each interface, and ranks the results, beginning with Quorate's
+  /// worst ratio to the other system.
   FEATURES,
-  /// Large lists at five and ten times the capacity of a node.
+  /// Overloads a node with large list requests, at five and ten times the rate that it can serve.
   OVERLOAD,
-  /// The memory and CPU time of a hundred owners, beside many clusters of etcd.
+  /// Compares the memory and CPU time of a hundred owners in Quorate with those of many etcd
+  /// clusters.
   OWNERS,
-  /// A delete and the end of a lease with a million keys, and a restart with ten million.
+  /// Measures a delete of a million keys, the end of a lease with a million keys, and a restart
+  /// with ten million keys.
   BULK,
-  /// Gigabytes of large values under the writes of a large Kubernetes cluster.
+  /// Measures a store with gigabytes of large values under the write load of a large Kubernetes
+  /// cluster.
   SIZE,
   /// The cost of a continuous backup, and the speed of its replay. Only Quorate has one.
   BACKUP,
 
-  /// The pause of a move from a running etcd, with a small and a large store.
+  /// Measures the pause during a migration from a running etcd, with a small and a large store.
   MOVE,
 
-  /// A tree with ten million znodes, and the same in ZooKeeper.
+  /// Measures ten million znodes, in a Quorate tree and in ZooKeeper.
   ZNODES,
-  /// Calls in three regions, writes on narrow links, and a new member far away.
+  /// Measures calls in a cluster across three regions, writes over links with little bandwidth, and
+  /// the addition of a distant member.
   REGIONS,
   /// Puts at a healthy node while the leader is silent, slow or half connected.
   SICK,
-  /// Changes of leader in a hundred groups under CPU hogs, pauses and lost packets.
+  /// Counts the changes of leader in a hundred groups under CPU hogs, pauses and packet loss.
   CALM,
-  /// Locks, also of ZooKeeper.
+  /// Measures locks in all systems, including ZooKeeper.
   LOCKS;
 
-  /// Whether a system takes part in this scene. It applies to the scenes with two columns, for new
-  /// and for warm clusters.
+  /// Returns whether a system takes part in this scene. The method applies to [#ZNODES], and to the
+  /// scenes whose results have two columns, one for new and one for warm clusters.
   boolean measures(Product system) {
     return switch (this) {
       case OBJECTS -> system != Product.ZOOKEEPER;

@@ -46,7 +46,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The turn of one system in a round: it starts the clusters that the scenes need, and runs them.
+/// One system's part of a benchmark round. It starts the clusters that the scenes need, and runs
+/// the scenes.
 final class Turn {
   private final Options options;
   private final Set<Scene> scenes;
@@ -294,7 +295,7 @@ final class Turn {
                 contender, table, options.rows, megabytes, options.hasGroup && !system.isEtcd())) {
       store.measure(Duration.ofSeconds(options.secondsOr(options.quick ? 30 : 150)));
     } finally {
-      Directories.delete(contender.directory()); // leaves room for the next system
+      Directories.delete(contender.directory()); // frees disk space for the next system
     }
   }
 
@@ -347,7 +348,7 @@ final class Turn {
     if (options.selectsAny(Bulk.restartRows(keys))) {
       try (var contender = new Contender(system, program, DATA, 1, false)) {
         new Bulk(contender, table, keys).restart();
-        contender.wipe(0); // leaves room for the next system
+        contender.wipe(0); // frees disk space for the next system
       }
     }
   }
@@ -448,7 +449,8 @@ final class Turn {
     return new SmallRequests(contender, load, results, options.rows, options.sizes());
   }
 
-  /// Quorate's nodes size themselves for 2 GiB, as in the Helm chart. etcd has no such setting.
+  /// Starts a cluster whose Quorate nodes size themselves for 2 GiB of memory, as in the Helm
+  /// chart. etcd has no such setting.
   private Contender withMemoryOfChart() throws IOException {
     var others = requireNonNullElse(System.getenv("QUORATE_JAVA_OPTS"), "");
     var program = new ArrayList<>(List.of("env", "QUORATE_JAVA_OPTS=-XX:MaxRAM=2g " + others));

@@ -24,10 +24,10 @@ import java.util.List;
 /// keeps running, and the warm rounds follow each other closely. While one cluster is measured, the
 /// others are idle.
 final class TwoColumns {
-  /// A cluster that was idle gets load for this time before its rows.
+  /// How long a cluster that was idle gets load before it is measured.
   private static final Duration WAKING = Duration.ofSeconds(2);
 
-  /// Idle clusters use less CPU time than this in a second.
+  /// The CPU time per second, in microseconds, below which the running clusters count as idle.
   private static final long IDLE_MICROS = 150_000;
 
   private static final int MAX_IDLE_WAIT_SECONDS = 120;
@@ -125,8 +125,8 @@ final class TwoColumns {
     }
   }
 
-  /// Waits until the running clusters have done their background work, such as compactions. It
-  /// would slow the rows of another system.
+  /// Waits until the running clusters have done their background work, such as compactions. That
+  /// work would slow the measurement of another system.
   private void awaitIdle() throws IOException, InterruptedException {
     var pids = running.stream().flatMapToLong(cluster -> Arrays.stream(cluster.pids)).toArray();
     for (int seconds = 1; pids.length > 0 && seconds <= MAX_IDLE_WAIT_SECONDS; seconds++) {
@@ -140,7 +140,9 @@ final class TwoColumns {
     }
   }
 
-  /// @param stays whether the cluster is warmed up and kept
+  /// Starts a new cluster of a system, and measures it if the column for new clusters is selected.
+  ///
+  /// @param stays whether the cluster is then warmed up and kept running
   private void begin(Product system, int round, boolean stays) throws Exception {
     awaitIdle();
     var cluster = new Cluster(system);

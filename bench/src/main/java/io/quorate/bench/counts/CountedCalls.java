@@ -23,7 +23,8 @@ final class CountedCalls {
   private static final int KEYS = 100;
   private static final int CALLS = 400;
 
-  /// Lists, and puts to a watched key, are much larger calls.
+  /// The number of calls for lists and for puts to a watched key. It is lower because these calls
+  /// are much larger.
   private static final int LARGE_CALLS = 30;
 
   private interface Call {
@@ -38,10 +39,12 @@ final class CountedCalls {
     this.program = program;
   }
 
+  /// Counts the work per call for one build of Quorate.
+  ///
   /// @param launcher the path of `quorate`
   static Counts of(Path launcher) throws Exception {
-    // The nodes run without the optimizing compiler, because it removes allocations, from a moment
-    // on that differs between runs.
+    // The nodes run without the optimizing JIT compiler, because it eliminates allocations, and the
+    // moment at which it does so differs between runs.
     var calls =
         new CountedCalls(
             List.of(
@@ -92,9 +95,10 @@ final class CountedCalls {
     }
   }
 
-  /// Half as many calls come first, so that classes are loaded and buffers exist.
+  /// Counts the work of one kind of call. Half as many calls are made first without counting, so
+  /// that classes are loaded and buffers exist.
   ///
-  /// @param units how many of the counted things one call has
+  /// @param units the number of items in one call; the work is reported per item
   private void count(Meter meter, String name, int calls, int units, Call call) throws Exception {
     System.err.println("  " + name);
     make(call, 0, calls / 2);

@@ -22,6 +22,8 @@ final class Counts {
     byCall.put(call, work);
   }
 
+  /// Parses counts from tab-separated text.
+  ///
   /// @throws IllegalArgumentException if the text is not the result of [#toTsv]
   static Counts ofTsv(String text) {
     var lines = text.lines().toList();
@@ -83,7 +85,7 @@ final class Counts {
     return text.toString();
   }
 
-  /// A line for each count that has risen.
+  /// Returns one line of text for each count that has risen since `before`.
   List<String> risesSince(Counts before) {
     var lines = new ArrayList<String>();
     for (var call : byCall.keySet()) {

@@ -27,7 +27,8 @@ final class Meter implements AutoCloseable {
   private static final Pattern FLUSHES =
       Pattern.compile("(?m)^etcd_disk_wal_fsync_duration_seconds_count (\\S+)");
 
-  /// In the output of `ss`, a socket's figures follow the line with its process.
+  /// Matches the process id and the number of sent data segments of a socket. In the output of
+  /// `ss`, a socket's figures follow the line with its process.
   private static final Pattern SEGMENTS =
       Pattern.compile("pid=(\\d+),.*\\n.* data_segs_out:(\\d+)");
 
@@ -42,6 +43,8 @@ final class Meter implements AutoCloseable {
   private final List<JMXConnector> connectors = new ArrayList<>();
   private final List<ThreadMXBean> threads = new ArrayList<>();
 
+  /// Attaches to the JVMs of running nodes.
+  ///
   /// @param addresses the client ports of the nodes
   @SuppressWarnings(
       "BanJNDI") // the address comes from a local process that this program has started
@@ -64,9 +67,9 @@ final class Meter implements AutoCloseable {
     }
   }
 
-  /// The work while some calls run, divided by their number. Reading a counter makes the nodes work
-  /// too. So the costliest counters are read first before the calls and last after them, and the
-  /// other counters do not count that work.
+  /// Returns the work of the nodes while `calls` runs, divided by `count`. Reading a counter makes
+  /// the nodes work too. The costliest counters are therefore read first before the calls and last
+  /// after them, so that the other counters do not include that work.
   Map<Work, Double> perCall(int count, Calls calls) throws Exception {
     long flushes = flushes();
     long allocated = allocated();
@@ -117,7 +120,7 @@ final class Meter implements AutoCloseable {
     }
   }
 
-  /// Counts system calls until its input ends.
+  /// Starts a `perf` process that counts the nodes' system calls until its input is closed.
   ///
   /// @return null if `perf` is missing, or may not read the kernel's counter
   private @Nullable Process startPerf() {

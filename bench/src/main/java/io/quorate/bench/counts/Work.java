@@ -1,6 +1,6 @@
 package io.quorate.bench.counts;
 
-/// What is counted, as the sum of all nodes.
+/// The kinds of work that are counted. Each count is the sum over all nodes.
 enum Work {
   ALLOCATED("allocated bytes", 0.05, 500),
   HAND_OVERS("hand-overs", 0.3, 1),

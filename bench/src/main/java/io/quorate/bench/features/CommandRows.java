@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The rows of `quorate` and `etcdctl`. Each call includes the start of the program.
+/// The benchmark rows for the command-line tools `quorate` and `etcdctl`. The time of each call
+/// includes the start of the program.
 ///
-/// @param program with the option for its endpoint
+/// @param program the command, including the option for its endpoint
 record CommandRows(List<String> program, Path directory) {
   static final String FACE = "command";
 
@@ -46,7 +47,7 @@ record CommandRows(List<String> program, Path directory) {
     Dataset.expect("printed values", values, printed.count());
   }
 
-  /// @return the lines that it has printed
+  /// Runs the command with the given arguments, and returns the lines that it has printed.
   private List<String> run(String... arguments) throws IOException, InterruptedException {
     var command = new ArrayList<>(program);
     command.addAll(List.of(arguments));

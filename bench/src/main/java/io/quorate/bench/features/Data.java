@@ -14,7 +14,8 @@ record Data(int keys, int valueBytes, boolean isChurned) {
     return new Data(keys, valueBytes, true);
   }
 
-  /// The number of the key that is written at this place of a pass. The order is scattered.
+  /// Returns the number of the key that is written at the given position of a pass over all keys.
+  /// The keys are written in a scattered order.
   int scattered(int place) {
     return (int) (place * STRIDE % keys);
   }

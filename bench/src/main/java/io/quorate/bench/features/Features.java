@@ -15,13 +15,13 @@ import java.util.regex.Pattern;
 /// churn. The systems run side by side and take turns in each row, because the speed of a machine
 /// drifts.
 public final class Features {
-  /// Starts the names of its rows in a data file.
+  /// The prefix of the names of this scene's rows in a data file.
   public static final String ROW = "features, ";
 
   private static final int SMALL_VALUE = 200;
   private static final int LARGE_VALUE = 3_000;
 
-  /// A row is repeated for this time, and its result is the median.
+  /// How long the call of a row is repeated. The row's result is the median time of those calls.
   private static final Duration ROW_TIME = Duration.ofMillis(150);
 
   private static final int MIN_CALLS = 3;
@@ -39,7 +39,7 @@ public final class Features {
 
   /// Measures the interfaces of etcd's API, and closes the clusters.
   ///
-  /// @param commands the command of each cluster
+  /// @param commands the command-line tool of each cluster
   /// @param keys the larger number of keys with small values
   public void measureKeys(Contender ours, Contender peer, List<String> commands, int keys)
       throws Exception {
@@ -49,7 +49,7 @@ public final class Features {
     }
   }
 
-  /// The same for ZooKeeper's protocol.
+  /// Measures the features of ZooKeeper's protocol, and closes the clusters.
   public void measureTrees(Ensemble ours, Ensemble peer, int znodes) throws Exception {
     try (var one = new TreeSide(Product.QUORATE, ours);
         var other = new TreeSide(Product.ZOOKEEPER, peer)) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Quorate's Java client with its default settings.
+/// Makes the benchmark's calls through Quorate's Java client, with its default settings.
 final class JavaClientCalls implements KeyCalls {
   private final QuorateClient client;
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// gRPC with jetcd, which is etcd's client for Java.
+/// Makes the benchmark's calls over gRPC with jetcd, which is etcd's client for Java.
 final class JetcdCalls implements KeyCalls {
   private final String url;
   private final Client client;

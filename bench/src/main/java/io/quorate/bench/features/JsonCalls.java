@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// JSON over HTTP/1.1. The answers are parsed as streams, so that the client's work stays small.
+/// Makes the benchmark's calls as JSON over HTTP/1.1. The answers are parsed as streams, so that
+/// the client's work stays small.
 final class JsonCalls implements KeyCalls {
   private final HttpClient http = HttpClient.newBuilder().version(Version.HTTP_1_1).build();
   private final String address;
@@ -39,7 +40,8 @@ final class JsonCalls implements KeyCalls {
     return Base64.getEncoder().encodeToString(text.toString().getBytes(UTF_8));
   }
 
-  /// Passes each name and its plain value to a visitor, until that returns false.
+  /// Posts a request, and passes the name and value of each string or number in the JSON answer to
+  /// `goesOn`, until that returns false.
   private void call(String path, Map<String, ?> request, BiPredicate<String, String> goesOn)
       throws IOException, InterruptedException {
     var post =
@@ -48,7 +50,7 @@ final class JsonCalls implements KeyCalls {
     var response = http.send(post.build(), BodyHandlers.ofInputStream());
     try (var in = new JsonReader(new InputStreamReader(response.body(), UTF_8))) {
       Dataset.expect("the status of " + path, 200, response.statusCode());
-      in.setStrictness(Strictness.LENIENT); // a stream has several documents
+      in.setStrictness(Strictness.LENIENT); // a streamed answer has several documents
       var name = "";
       for (boolean more = true; more; ) {
         switch (in.peek()) {
@@ -65,7 +67,8 @@ final class JsonCalls implements KeyCalls {
     }
   }
 
-  /// The values of all fields with this name. There is at least one.
+  /// Posts a request, and returns the values of all fields of the answer that have the name
+  /// `wanted`. Fails if there is none.
   private List<String> fields(String path, Map<String, ?> request, String wanted)
       throws IOException, InterruptedException {
     var values = new ArrayList<String>();

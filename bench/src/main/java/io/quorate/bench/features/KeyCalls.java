@@ -4,21 +4,22 @@ import io.quorate.client.Query;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// The features of etcd's API, as one interface offers them.
+/// The features of etcd's API that the benchmark calls. Each implementation uses one client
+/// interface.
 interface KeyCalls extends AutoCloseable {
   /// What a read has returned.
   ///
-  /// @param keys for a count, that number
+  /// @param keys the number of keys returned, or the count if the read only counts
   record Read(long keys, long valueBytes) {}
 
   void put(String key, String value) throws Exception;
 
   Read read(Query query) throws Exception;
 
-  /// @return the number of deleted keys
+  /// Deletes a key, and returns the number of deleted keys.
   long delete(String key) throws Exception;
 
-  /// One transaction.
+  /// Runs a query and puts a key in one transaction.
   Read readAndPut(Query query, String key) throws Exception;
 
   void grantAndRevoke() throws Exception;
@@ -30,7 +31,7 @@ interface KeyCalls extends AutoCloseable {
 
   void hash() throws Exception;
 
-  /// @return its size
+  /// Downloads a snapshot, and returns its size.
   long snapshot() throws Exception;
 
   long members() throws Exception;

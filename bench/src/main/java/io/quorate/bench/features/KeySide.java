@@ -30,8 +30,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Quorate or etcd, with the rows of etcd's API. All calls go to the leader. Beside Quorate's Java
-/// client, etcd gets jetcd.
+/// A cluster of Quorate or etcd, with the benchmark rows for etcd's API. All calls go to the
+/// leader. Where Quorate is called with its Java client, etcd is called with jetcd.
 final class KeySide implements Side {
   static final String PREFIX = "service.";
   private static final String GRPC = "gRPC";
@@ -46,13 +46,16 @@ final class KeySide implements Side {
   private final Map<String, KeyCalls> faces = new LinkedHashMap<>();
   private final CommandRows command;
 
-  /// A revision before the last pass of writes, or in the middle of the only one.
+  /// The revision that historical reads use. It lies before the last pass of writes over the keys,
+  /// or in the middle of the pass if there was only one.
   private long oldRevision;
 
   /// The revision from which [#REPLAYED] keys were written.
   private long replayedRevision;
 
-  /// @param client the system's command
+  /// Connects to the leader of a running cluster.
+  ///
+  /// @param client the system's command-line tool
   KeySide(Contender nodes, String client) throws IOException, InterruptedException {
     this.nodes = nodes;
     this.address = nodes.addresses().get(nodes.awaitLeader());
@@ -193,7 +196,7 @@ final class KeySide implements Side {
     leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
   }
 
-  /// The rows of one interface.
+  /// Builds the benchmark rows for one client interface, such as gRPC or JSON.
   private final class FaceRows {
     private final String face;
     private final KeyCalls calls;

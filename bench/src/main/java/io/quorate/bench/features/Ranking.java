@@ -14,10 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The results of the scene as Markdown: a summary of each interface, and the rows from the worst
-/// ratio down. A ratio is above 1 if Quorate is faster.
+/// The results of the scene as Markdown: a summary of each interface, and the rows, beginning with
+/// the worst ratio. A ratio is above 1 if Quorate is faster.
 public final class Ranking {
-  /// A row is marked if its time grows this much faster than its work.
+  /// A row is flagged if its time grows faster than its work by more than this factor, from the
+  /// small store to the large one.
   private static final double TOO_STEEP = 2;
 
   private static final double LOSES_BELOW = 0.9;
@@ -28,7 +29,9 @@ public final class Ranking {
     }
   }
 
-  /// @param times the smaller store first
+  /// One line of the ranking.
+  ///
+  /// @param times the row's times for each store size, the smaller store first
   private record Line(Row row, String title, List<Time> times) {
     double worst() {
       return times.stream().mapToDouble(Time::ratio).min().orElseThrow();

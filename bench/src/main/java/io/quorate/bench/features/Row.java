@@ -1,13 +1,13 @@
 package io.quorate.bench.features;
 
-/// One feature through one interface.
+/// One row of the benchmark, which calls one feature through one client interface.
 ///
 /// @param call does the work once, and throws if the answer is wrong
 record Row(String face, String title, Kind kind, Call call) {
   enum Kind {
-    /// Its work is the same in a larger store.
+    /// The work of the call does not depend on the size of the store.
     CONSTANT,
-    /// Its work grows with the keys.
+    /// The work of the call grows with the number of keys.
     SCAN,
     /// A scan that is timed only once, because it warms the caches.
     FIRST_SCAN

@@ -7,13 +7,14 @@ import java.util.List;
 interface Side extends AutoCloseable {
   Product system();
 
-  /// Replaces all keys by these.
+  /// Replaces all keys of the system with the given data.
   void fill(Data data) throws Exception;
 
   /// Rewrites each key twice.
   void churn(Data data) throws Exception;
 
-  /// The same rows in each system, for the data that it holds now.
+  /// Returns the benchmark rows for the data that the system holds now. Each system returns the
+  /// same rows.
   List<Row> rows(Data data);
 
   @Override

@@ -21,7 +21,8 @@ import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
-/// A tree of Quorate or ZooKeeper, with ZooKeeper's own client at the leader.
+/// A Quorate tree or a ZooKeeper ensemble, which is called at its leader with ZooKeeper's own
+/// client.
 final class TreeSide implements Side {
   private static final String FACE = "ZooKeeper";
   private static final int SESSION_MILLIS = 30_000;

@@ -1,7 +1,8 @@
 /// The scene `features`, which times each feature through each interface beside the peer.
 ///
-/// A [Side] is a running system with its rows. [Features] fills each with the same [Data], and lets
-/// them take turns in each row. [Ranking] lists the results from the worst ratio down.
+/// A [Side] is a running system with the benchmark rows that it offers. [Features] fills each side
+/// with the same [Data], and lets the sides take turns in each row. [Ranking] lists the results,
+/// beginning with Quorate's worst ratio.
 @NullMarked
 package io.quorate.bench.features;
 

@@ -6,7 +6,7 @@ import io.grpc.Channel;
 ///
 /// @param size the number of puts in a transaction
 public record Batches(int size) {
-  /// Within the default of `--max-txn-ops`.
+  /// The most puts in one transaction. It is within the default of `--max-txn-ops`.
   private static final int MAX_SIZE = 100;
 
   private static final int BYTES = 200_000;
@@ -14,16 +14,17 @@ public record Batches(int size) {
   private static final int KEYS_PER_MESSAGE = 1_000_000;
 
   public interface Puts {
-    /// The transaction that follows the first `done` puts.
+    /// Returns the transaction with the `count` puts that follow the first `done` puts.
     Call<?, ?> next(int done, int count);
   }
 
-  /// Batches that a node with default settings accepts.
+  /// Returns batches for values of the given size, small enough for a node with default settings to
+  /// accept.
   public static Batches of(int valueBytes) {
     return new Batches(Math.clamp(BYTES / valueBytes, 1, MAX_SIZE));
   }
 
-  /// @return seconds
+  /// Writes the given number of keys in batches, and returns the time that this took in seconds.
   public double write(Channel channel, int keys, Puts puts) throws InterruptedException {
     int batches = Math.ceilDiv(keys, size);
     long start = System.nanoTime();

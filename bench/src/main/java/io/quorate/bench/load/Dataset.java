@@ -19,11 +19,12 @@ import java.util.stream.IntStream;
 public final class Dataset {
   private static final String PREFIX = "/registry/objects/";
 
-  /// A prime above every number of keys. Its multiples reach each key once, without locality.
+  /// A prime that is larger than any number of keys. Its multiples modulo the number of keys reach
+  /// each key once, without locality.
   private static final long STRIDE = 2_654_435_761L;
 
-  /// Is added to the number of a key, and the leading 1 is then cut off. That pads all numbers with
-  /// zeros to the same width.
+  /// A constant that pads all key numbers with zeros to the same width: it is added to the number,
+  /// and the leading 1 is then cut off.
   private static final long PADDING = 10_000_000_000L;
 
   public final int keys;
@@ -51,7 +52,7 @@ public final class Dataset {
     this.revisions = new AtomicLongArray(keys);
   }
 
-  /// Later puts attach their keys to this lease.
+  /// Makes later puts attach their keys to the given lease, and returns this dataset.
   public Dataset withLease(long id) {
     lease = id;
     return this;
@@ -61,7 +62,8 @@ public final class Dataset {
     return key(PREFIX, number);
   }
 
-  /// Keys with the same prefix sort as their numbers do.
+  /// Returns the key with the given prefix and number. Keys with the same prefix sort as their
+  /// numbers do.
   public static ByteString key(String prefix, int number) {
     return ByteString.copyFromUtf8(prefix + Long.toString(PADDING + number).substring(1));
   }
@@ -71,7 +73,7 @@ public final class Dataset {
     return RangeRequest.newBuilder().setKey(key(first)).setRangeEnd(key(end));
   }
 
-  /// Ends a measurement whose answer is wrong.
+  /// Throws if an answer differs from the expected value, which ends the measurement.
   public static void expect(String what, long expected, long actual) {
     if (actual != expected) {
       throw new IllegalStateException("%s: expected %s, got %s".formatted(what, expected, actual));
@@ -94,8 +96,9 @@ public final class Dataset {
         });
   }
 
-  /// Creates or updates the next key, unless another client has changed it. Otherwise the
-  /// transaction reads the key, as the transactions of Kubernetes do.
+  /// Returns a transaction that creates or updates the next key, provided that no other client has
+  /// changed it. If one has, the transaction reads the key instead, as the transactions of
+  /// Kubernetes do.
   public Call<TxnRequest, TxnResponse> swap() {
     int number = nextToWrite();
     var key = key(prefix, number);
@@ -120,7 +123,8 @@ public final class Dataset {
         });
   }
 
-  /// Puts the next key. A later [#swap] of it fails.
+  /// Returns a plain put of the next key. Its revision is not recorded, so a later [#swap] of that
+  /// key fails.
   public Call<PutRequest, PutResponse> put() {
     return new Call<>(KVGrpc.getPutMethod(), putOf(key(prefix, nextToWrite())));
   }

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps requests of any client in flight, and measures their rate and latency. All systems get
-/// this generator. Its CPU time is not counted, but it shares the machine.
+/// A load generator that keeps requests of any client in flight, and measures their rate and
+/// latency. All systems get the same generator. Its CPU time is not counted, but it shares the
+/// machine with the servers.
 ///
 /// @param limit the most requests without an answer
 /// @param interval the time from one request to the next; zero for no wait
@@ -28,7 +29,7 @@ public record Generator(int limit, Duration interval) {
     CompletableFuture<?> send();
   }
 
-  /// Sends the next request as soon as one is answered.
+  /// Creates a generator that sends the next request as soon as one is answered.
   public Generator(int limit) {
     this(limit, Duration.ZERO);
   }
@@ -41,7 +42,7 @@ public record Generator(int limit, Duration interval) {
 
   /// Repeats a blocking request for some time, in each of several threads.
   ///
-  /// @param request takes the number of its thread
+  /// @param request makes one request, given the number of its thread
   public static Result inThreads(int threads, Duration time, IntConsumer request) {
     long start = System.nanoTime();
     var goesOn = during(time);
@@ -66,7 +67,7 @@ public record Generator(int limit, Duration interval) {
     }
   }
 
-  /// Like [#run], for calls of gRPC.
+  /// Sends gRPC calls on a channel, in the way that [#run] sends requests.
   public Result call(Channel channel, IntPredicate goesOn, IntFunction<Call<?, ?>> calls)
       throws InterruptedException {
     return run(
@@ -77,10 +78,11 @@ public record Generator(int limit, Duration interval) {
         });
   }
 
-  /// Returns once all requests are answered. A failed request ends the measurement.
+  /// Sends requests for as long as `goesOn` holds, and returns once all of them are answered. A
+  /// failed request ends the measurement.
   ///
-  /// @param goesOn tells from the number of requests so far whether to send another
-  /// @param requests makes the request with a number, from 0 on
+  /// @param goesOn decides from the number of requests so far whether to send another
+  /// @param requests makes the request with a given number, counted from 0
   public Result run(IntPredicate goesOn, IntFunction<Request> requests)
       throws InterruptedException {
     var run = new Run();

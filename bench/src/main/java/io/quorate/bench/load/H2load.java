@@ -69,11 +69,11 @@ public final class H2load {
     return run(kind, port, 1, inFlight, seconds);
   }
 
-  /// A failed gRPC call also has the HTTP status 200, but no body. So failures are detected by
-  /// size: all answers must be at least as large as the answer to a first call. A later answer can
-  /// only be larger, because its revision is higher.
+  /// Sends gRPC requests over several connections. A failed gRPC call also has the HTTP status 200,
+  /// but no body, so failures are detected by size: all answers must be at least as large as the
+  /// answer to a first call. A later answer can only be larger, because its revision is higher.
   ///
-  /// @param inFlight on each of the connections
+  /// @param inFlight the number of requests in flight on each connection
   public Result run(Kind kind, int port, int connections, int inFlight, int seconds)
       throws IOException, InterruptedException {
     var call =
@@ -94,8 +94,10 @@ public final class H2load {
     return result;
   }
 
+  /// Throws if the total size of the answers shows that some calls have failed.
+  ///
   /// @param first the output of h2load for one call
-  /// @param all the same for the measured calls
+  /// @param all the output of h2load for the measured calls
   static void checkBodies(String first, String all, long calls, int leastBytes) throws IOException {
     long each = bodyBytes(first);
     if (each < leastBytes || bodyBytes(all) < calls * each) {
@@ -129,7 +131,7 @@ public final class H2load {
     return directory.resolve("h2load.log");
   }
 
-  /// @return the output
+  /// Runs h2load with the given arguments, and returns its output.
   private String execute(List<String> call, String... load)
       throws IOException, InterruptedException {
     Files.deleteIfExists(log());

@@ -26,7 +26,7 @@ public final class JsonText {
 
   private static final byte[] DIGITS = "0123456789abcdef".getBytes(US_ASCII);
 
-  /// No field is longer, with its comma.
+  /// The maximum length of one JSON field in bytes, including its comma.
   private static final int FIELD_BYTES = 48;
 
   private final SplittableRandom random = new SplittableRandom(42);
@@ -34,12 +34,15 @@ public final class JsonText {
   private byte[] text = new byte[0];
   private int length;
 
-  /// @param size bytes of each value, at least 2
+  /// Creates a source of values of one size.
+  ///
+  /// @param size the bytes of each value, at least 2
   public JsonText(int size) {
     this.size = size;
   }
 
-  /// A new JSON object. Spaces fill the bytes that are too few for another field.
+  /// Returns a new JSON object of exactly the configured size. It is padded with spaces where no
+  /// further field fits.
   public ByteString next() {
     text = new byte[size];
     length = 0;

@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Random;
 
-/// Puts and gets of a million small keys. h2load cannot do that, so they use the [Generator].
+/// Puts and gets of a million small keys. They are sent by the [Generator], because h2load can only
+/// repeat one request.
 public final class ManyKeys {
   static final int KEYS = 1_000_000;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);

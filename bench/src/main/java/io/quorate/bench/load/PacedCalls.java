@@ -8,14 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
-/// Sends calls on a timetable until it is closed, whether or not earlier calls are answered or
-/// fail. So a stall shows in the percentiles as it does for many independent clients.
+/// Sends calls on a fixed schedule until it is closed, whether or not earlier calls are answered or
+/// fail. A stall therefore shows in the percentiles as it would for many independent clients.
 public final class PacedCalls implements AutoCloseable {
   /// A call without an answer counts as failed after this time.
   private static final int TIMEOUT_SECONDS = 30;
 
-  /// The calls that were due since the previous [#lap]. A latency runs from the time at which its
-  /// call was due, and a failed call counts with the time until its failure.
+  /// The results of the calls that were due since the previous [#lap]. Each latency is measured
+  /// from the time at which its call was due, and a failed call counts with the time until its
+  /// failure.
   public record Lap(
       int calls, int failures, double p50Millis, double p99Millis, double slowestMillis) {}
 
@@ -24,7 +25,9 @@ public final class PacedCalls implements AutoCloseable {
   private final Thread sender;
   private List<CompletableFuture<Outcome>> sent = new ArrayList<>();
 
-  /// @param requests makes the request with a number, from 0 on
+  /// Starts to send calls at the given rate.
+  ///
+  /// @param requests makes the request with a given number, counted from 0
   public PacedCalls(int perSecond, IntFunction<Generator.Request> requests) {
     sender = Thread.ofPlatform().daemon().name("paced").start(() -> send(perSecond, requests));
   }
@@ -57,7 +60,8 @@ public final class PacedCalls implements AutoCloseable {
     return taken;
   }
 
-  /// Begins the next measurement, and waits for the open calls of the last one.
+  /// Ends the current measurement and begins the next one. Returns the results of the ended
+  /// measurement once its open calls have finished.
   public Lap lap() {
     var outcomes = takeSent().stream().map(CompletableFuture::join).toList();
     var micros = outcomes.stream().mapToLong(Outcome::micros).toArray();

@@ -41,7 +41,7 @@ public final class RangeReads {
 
   /// Gets all keys in pages, at the revision of the first page.
   ///
-  /// @param isCancelled is asked before each page
+  /// @param isCancelled is asked before each page whether to stop
   public void listInPages(BooleanSupplier isCancelled) {
     var request = Dataset.range(0, keys).setLimit(PAGE);
     for (int first = 0; first < keys && !isCancelled.getAsBoolean(); first += PAGE) {

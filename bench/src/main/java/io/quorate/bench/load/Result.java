@@ -2,12 +2,14 @@ package io.quorate.bench.load;
 
 import java.util.Arrays;
 
-/// The answers to a load.
+/// The number, rate and latency of the answers in one measurement.
 ///
-/// @param p50 microseconds
-/// @param p99 microseconds
+/// @param p50 the median latency in microseconds
+/// @param p99 the 99th percentile of the latency in microseconds
 public record Result(long count, double perSecond, long p50, long p99) {
-  /// @param micros the latency of each answer. The array is sorted here
+  /// Computes a result from the latencies of all answers.
+  ///
+  /// @param micros the latency of each answer. This method sorts the array in place
   public static Result of(long[] micros, double seconds) {
     Arrays.sort(micros);
     int count = micros.length;

@@ -21,7 +21,7 @@ public final class RoundRobin extends Channel implements AutoCloseable {
   private final List<ManagedChannel> channels;
   private final AtomicInteger calls = new AtomicInteger();
 
-  /// Returns once each node has answered a linearizable get.
+  /// Connects to all nodes, and returns once each has answered a linearizable get.
   public RoundRobin(List<String> addresses) {
     channels = addresses.stream().map(RoundRobin::connect).toList();
   }

@@ -28,12 +28,13 @@ public final class WatchedKey implements AutoCloseable {
   private final JsonText values;
   private final List<ClientCallStreamObserver<WatchRequest>> streams = new ArrayList<>();
 
-  /// Gets a permit for each new watcher and for each event.
+  /// A semaphore that gets a permit for each watcher that is created and for each event that
+  /// arrives.
   private final Semaphore received = new Semaphore(0);
 
   private volatile @Nullable Throwable failure;
 
-  /// Returns once all watchers exist.
+  /// Opens the watch streams, and returns once all watchers exist.
   public WatchedKey(Channel channel, int valueBytes) throws InterruptedException {
     this.channel = channel;
     this.values = new JsonText(valueBytes);

@@ -19,7 +19,7 @@ public final class WorkQueue {
   private final KVGrpc.KVBlockingStub stub;
   private final int deleted;
 
-  /// Creates and deletes the keys.
+  /// Fills the queue with keys, and deletes the first `deleted` of them.
   public WorkQueue(Channel channel, int deleted) {
     this.stub = KVGrpc.newBlockingStub(channel);
     this.deleted = deleted;

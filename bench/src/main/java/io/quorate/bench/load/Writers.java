@@ -30,7 +30,9 @@ public final class Writers implements AutoCloseable {
     this(channel, COUNT, Duration.ZERO);
   }
 
-  /// @param rest the time before each put
+  /// Starts `count` writers.
+  ///
+  /// @param rest the pause before each put
   public Writers(Channel channel, int count, Duration rest) {
     sender = Thread.ofPlatform().daemon().name("writers").start(() -> send(channel, count, rest));
   }
@@ -51,7 +53,7 @@ public final class Writers implements AutoCloseable {
                         .handle((_, error) -> onEnd(sent, error == null));
                   });
     } catch (InterruptedException e) {
-      // The writers are closed.
+      // The interrupt means that the writers have been closed.
     }
   }
 

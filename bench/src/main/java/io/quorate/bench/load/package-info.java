@@ -1,5 +1,5 @@
-/// The load that all systems get. [Generator] sends any request, and [H2load] repeats one at less
-/// cost.
+/// The load that all systems get. [Generator] sends arbitrary requests, and [H2load] repeats a
+/// single request at less cost.
 @NullMarked
 package io.quorate.bench.load;
 

@@ -13,7 +13,8 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// A hit of a shared cache, beside a hit of Caffeine. Each benchmark reads 1,024 keys in turn.
+/// Compares a hit in Quorate's shared cache with a hit in Caffeine. Each benchmark reads 1,024 keys
+/// in turn.
 public class CacheBenchmark extends Micro {
   private static final String[] KEYS =
       IntStream.range(0, 1024).mapToObj(each -> "product-" + each).toArray(String[]::new);
@@ -56,7 +57,8 @@ public class CacheBenchmark extends Micro {
     }
   }
 
-  /// Caffeine with the features of a shared cache, and with a size limit alone.
+  /// Two Caffeine caches: one with the same features as a shared cache, and one with only a size
+  /// limit.
   @State(Scope.Benchmark)
   public static class Local {
     private final Cache<String, String> expiring =

@@ -16,7 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/// A node on which each key always has itself as its value. It serves gets and watches.
+/// A fake node on which the value of each key is always the key itself. It serves gets and watches.
 final class ConstantNode implements AutoCloseable {
   private static final ResponseHeader HEADER =
       ResponseHeader.newBuilder().setClusterId(1).setRevision(1).build();

@@ -28,14 +28,15 @@ import org.openjdk.jmh.infra.Blackhole;
 public class StoreBenchmark extends Micro {
   private static final int BATCHES = 256;
 
-  /// The number of revisions between compactions. Without them, the heap would grow.
+  /// The number of revisions between compactions. Without compactions, the heap would grow.
   private static final int KEPT = 1 << 16;
 
-  /// With 1, all puts have the same key. Otherwise each has a random one.
+  /// The number of distinct keys. With 1, all puts have the same key; otherwise each put has a
+  /// random key.
   @Param({"1", "100000"})
   public int keys;
 
-  /// Runs its tasks on the benchmark's thread, in `work`.
+  /// A worker that queues its tasks, and runs them on the benchmark's thread when `work` is called.
   private static final class Later implements Worker {
     private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
 

@@ -9,12 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Puts distance between the [Hosts]. Their packets to each other pass through this process, which
-/// holds them back, so TCP sees the distance. The program itself stays next to every host.
+/// Simulates distance between the [Hosts]. Their packets to each other pass through this process,
+/// which delays them, so TCP sees the distance. The traffic between this program and the hosts is
+/// not delayed.
 ///
-/// It needs no `netem`, which many kernels of containers and virtual machines lack.
+/// This class does not need `netem`, which the kernels of many containers and virtual machines
+/// lack.
 public final class DistantLinks {
-  /// What the hosts send to each other goes to the bridge's address, and from there to the device.
+  /// The shell script that routes the packets between the hosts to the bridge's address, and from
+  /// there to this process's TUN device.
   private static final String SET_UP =
       """
       cd /proc/sys/net/ipv4
@@ -28,10 +31,12 @@ public final class DistantLinks {
       done
       """;
 
-  /// A narrow link drops a packet that would wait longer than this, as a router does.
+  /// The longest time for which a packet may wait on a link with limited bandwidth. The link drops
+  /// a packet that would wait longer, as a router does.
   private static final long MAX_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  // The last bytes of the addresses in a header of IPv4.
+  // The offsets in an IPv4 header of the last byte of the source address and of the destination
+  // address.
   private static final int SOURCE_HOST = 15;
   private static final int TARGET_HOST = 19;
 
@@ -61,7 +66,7 @@ public final class DistantLinks {
 
   /// Takes over all links between the hosts, at first without distance. Call it only once.
   public static DistantLinks open() throws IOException {
-    Hosts.configure("true"); // so that no device appears on another network
+    Hosts.configure("true"); // fails outside the private network, before a device is created
     var links = new DistantLinks(new TunDevice("wan"));
     Hosts.configure(SET_UP);
     Thread.ofPlatform().daemon().name("links-in").start(links::receive);
@@ -69,7 +74,9 @@ public final class DistantLinks {
     return links;
   }
 
-  /// @param bytesPerSecond in each direction; 0 for no limit
+  /// Sets the round-trip time and the bandwidth between two hosts.
+  ///
+  /// @param bytesPerSecond the bandwidth in each direction, or 0 for no limit
   public void set(int one, int other, Duration roundTrip, long bytesPerSecond) {
     lock.lock();
     try {

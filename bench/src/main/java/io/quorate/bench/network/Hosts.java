@@ -37,7 +37,8 @@ public final class Hosts {
 
   private Hosts() {}
 
-  /// The command line that runs a program beside new hosts.
+  /// Returns the command line that sets up a new private network with its hosts, and runs a program
+  /// on that network.
   public static List<String> beside(List<String> program) {
     var all =
         new ArrayList<>(
@@ -49,7 +50,8 @@ public final class Hosts {
     return all;
   }
 
-  /// Whether this program was started by [#beside].
+  /// Returns whether the hosts exist, which is the case if this program was started with the
+  /// command line from [#beside].
   public static boolean exist() {
     return ProcessHandle.current().pid() == 1 && Files.exists(Path.of("/run/netns/host1"));
   }
@@ -63,7 +65,8 @@ public final class Hosts {
     return List.of("nsenter", "--net=/run/netns/host" + host);
   }
 
-  /// The command line that runs a program on the host with this address, or else here.
+  /// Returns the command line that runs a program on the host with the given address. If no host
+  /// has that address, the program runs in this program's own namespace.
   public static List<String> at(String address, List<String> program) {
     var command = new ArrayList<String>();
     for (int host = 1; host <= COUNT; host++) {

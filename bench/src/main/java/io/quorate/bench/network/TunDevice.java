@@ -62,7 +62,7 @@ final class TunDevice {
     return packet;
   }
 
-  /// Only one thread may write.
+  /// Writes a packet to the device. Only one thread may write.
   void write(byte[] packet) {
     outgoing.copyFrom(MemorySegment.ofArray(packet));
     transfer(WRITE, outgoing, packet.length);

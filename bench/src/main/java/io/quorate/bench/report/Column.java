@@ -6,11 +6,11 @@ import java.util.Optional;
 
 /// The state of the servers during a measurement.
 public enum Column {
-  /// On a new cluster.
+  /// The measurement was taken on a new cluster.
   FIRST("first minutes"),
-  /// After a warm-up of the servers.
+  /// The measurement was taken after a warm-up of the servers.
   WARM("warm"),
-  /// For scenes that do not tell the two apart.
+  /// The measurement belongs to a scene that does not distinguish new from warm clusters.
   NONE("-");
 
   static final List<Column> BOTH = List.of(FIRST, WARM);

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/// The time that the compilers of this JVM take while rows are measured. The servers lack that CPU
-/// time, because this JVM generates the load on the same cores.
+/// Records the time that the JIT compilers of this JVM take while rows are measured. That CPU time
+/// is lost to the servers, because this JVM generates the load on the same cores.
 public final class CompileTime {
   private static final Duration POLL = Duration.ofMillis(500);
   private static final int IDLE_MILLIS = 10;
@@ -14,7 +14,8 @@ public final class CompileTime {
   private long compileMillis;
   private long rowNanos;
 
-  /// Elapsed time, which includes the compilers' waits for a core.
+  /// Returns the total time that the JIT compilers have taken. It is elapsed time, so it includes
+  /// their waits for a core.
   private static long totalMillis() {
     return ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
   }
@@ -38,7 +39,8 @@ public final class CompileTime {
     return result;
   }
 
-  /// A line for the report; empty without rows.
+  /// Returns a line about the compile time for the report, or an empty string if no row was
+  /// measured.
   public String summary() {
     if (rowNanos == 0) {
       return "";

@@ -16,7 +16,8 @@ record Figure(Kind kind, Optional<Product> system, Column column, String row) {
     MEDIAN,
     /// The median, with the lowest and the highest value in brackets.
     RANGE,
-    /// Above 1 if Quorate's median is better.
+    /// The ratio of the medians of Quorate and the other system. It is above 1 if Quorate's median
+    /// is better.
     RATIO
   }
 
@@ -24,7 +25,9 @@ record Figure(Kind kind, Optional<Product> system, Column column, String row) {
   private static final Pattern SYNTAX =
       Pattern.compile("(median|range|ratio) (\\S+) (?:(first minutes|warm): )?(.+)");
 
-  /// @param text such as `range etcd warm: count the keys: ms`
+  /// Parses the description of a figure.
+  ///
+  /// @param text a description such as `range etcd warm: count the keys: ms`
   static Figure parse(String text) {
     var parts = SYNTAX.matcher(text);
     if (!parts.matches()) {
@@ -42,6 +45,8 @@ record Figure(Kind kind, Optional<Product> system, Column column, String row) {
         parts.group(4));
   }
 
+  /// Returns the text of this figure with the values of the given run.
+  ///
   /// @throws NotMeasuredException if the run has no value for this figure
   String in(Table run) {
     var values = values(run, system.orElseGet(() -> run.in(column).betterEtcd(row)));
@@ -66,13 +71,15 @@ record Figure(Kind kind, Optional<Product> system, Column column, String row) {
     return values;
   }
 
-  /// @param fineLimit values below it get two decimals
+  /// Formats a value with fewer decimals the larger it is.
+  ///
+  /// @param fineLimit values below this limit get two decimals
   private static String rounded(double value, int fineLimit) {
     var format = value == 0 || value >= 20 ? "%,.0f" : value < fineLimit ? "%.2f" : "%.1f";
     return String.format(Locale.ROOT, format, value);
   }
 
-  /// Its message is the missing measurement.
+  /// Thrown if a run lacks a measurement that a figure needs. The message names that measurement.
   static final class NotMeasuredException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

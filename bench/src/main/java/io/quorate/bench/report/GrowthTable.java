@@ -54,7 +54,8 @@ public final class GrowthTable {
     return runs.stream().map(Run::nodes).distinct().sorted().toList();
   }
 
-  /// One value for each seed; empty if this size was not measured.
+  /// Returns a count for one series and cluster size, with one value for each seed. The list is
+  /// empty if that size was not measured.
   List<Double> values(Count count, Series series, int nodes) {
     return runs.stream()
         .filter(run -> run.series == series && run.nodes == nodes)
@@ -76,7 +77,7 @@ public final class GrowthTable {
     return text.toString();
   }
 
-  /// The median, and the range of the seeds.
+  /// Formats a table cell with the median and the range of the seeds' values.
   private static String cell(List<Double> values) {
     if (values.isEmpty()) {
       return "";

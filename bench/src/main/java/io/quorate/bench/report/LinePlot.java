@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.DoubleUnaryOperator;
 
-/// A panel with a line for each series. A dot is the median of the measurements at one place, and a
-/// bar their spread.
+/// A panel of a plot, with a line for each series. A dot shows the median of the measurements at
+/// one x position, and a bar shows their spread.
 ///
-/// @param y gives the position of a value
+/// @param y maps a value to its vertical position
 record LinePlot(Svg svg, double left, double right, double bottom, DoubleUnaryOperator y) {
   void gridLine(double value, String label) {
     double at = y.applyAsDouble(value);
@@ -21,7 +21,9 @@ record LinePlot(Svg svg, double left, double right, double bottom, DoubleUnaryOp
     svg.label(x, bottom + 22, Anchor.MIDDLE, Svg.INK, label);
   }
 
-  /// @param measured the measurements by their position from left to right
+  /// Draws one series as a line with dots and bars.
+  ///
+  /// @param measured the measurements by their x position
   void series(SortedMap<Double, List<Double>> measured, String colour) {
     measured.forEach((x, values) -> {
       var before = measured.headMap(x).lastEntry();

@@ -21,7 +21,8 @@ public final class PublishedPage {
     folder = docs.resolve("benchmarks");
   }
 
-  /// Leaves the page unchanged unless all its tables can be written.
+  /// Rewrites the tables of the page. The page stays unchanged unless all of its tables can be
+  /// written.
   ///
   /// @throws IllegalArgumentException if the page, the layout and the data do not match
   public void update() throws IOException {
@@ -66,7 +67,8 @@ public final class PublishedPage {
     return runs;
   }
 
-  /// All values of a table come from one data file, because different runs are not comparable.
+  /// Returns a table's layout filled with measured values. All values of a table come from one data
+  /// file, because different runs are not comparable.
   private String fill(String heading, TableLayout layout, Map<Path, Table> runs) {
     var filled = new TreeMap<Path, String>();
     var gaps = new StringBuilder();

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
 
 /// Draws the ratio of Quorate to its peers in each row, with the columns side by side.
 final class RatioPlot {
-  /// The units of the main rows. The other rows give details, such as CPU time.
+  /// Matches the units at the end of the names of the main rows, which are plotted. The other rows
+  /// give details, such as CPU time.
   private static final Pattern MAIN = Pattern.compile(": (per second|(p\\d+ )?ms|MB)$");
 
   private static final int NAMES_WIDTH = 400;
@@ -25,17 +26,19 @@ final class RatioPlot {
   private static final int TOP = 92;
   private static final int LINE_HEIGHT = 25;
 
-  /// With more ticks, only the powers of ten get a label.
+  /// The most ticks of an axis that are all labelled. If there are more, only the powers of ten get
+  /// a label.
   private static final int MAX_LABELS = 8;
 
   /// A line of the plot. It has a bar in each column.
   record Line(String row, Product peer) {}
 
-  /// Each ratio is above 1 if Quorate is better.
+  /// One bar of the plot, which compares Quorate with a peer in one row and column. Each ratio is
+  /// above 1 if Quorate is better.
   ///
   /// @param ours Quorate's median
   /// @param theirs the peer's median
-  /// @param ratio of the medians
+  /// @param ratio the ratio of the medians
   /// @param rounds the ratio of each round
   record Bar(
       Line line, Column column, double ours, double theirs, double ratio, List<Double> rounds) {}
@@ -65,7 +68,8 @@ final class RatioPlot {
             bottom + 36);
   }
 
-  /// The main rows that both Quorate and a peer have, in the order of the table.
+  /// Returns the bars for the main rows that both Quorate and a peer have, in the order of the
+  /// table.
   static List<Bar> bars(Table table) {
     var bars = new ArrayList<Bar>();
     for (var row : table.rowNames()) {
@@ -101,7 +105,9 @@ final class RatioPlot {
     return Table.timesAsGood(row, ours, theirs);
   }
 
-  /// @param bars at least one
+  /// Draws the plot.
+  ///
+  /// @param bars the bars to draw, at least one
   static Svg draw(List<Bar> bars) {
     var plot = new RatioPlot(bars);
     plot.drawNames();
@@ -148,7 +154,7 @@ final class RatioPlot {
     svg.line(even, TOP, even, bottom, Svg.INK, 1);
   }
 
-  /// All panels have the same scale.
+  /// Draws the axis of one panel. All panels have the same scale.
   private LogAxis drawAxis(int left) {
     var values = new ArrayList<>(List.of(1.0));
     for (var bar : bars) {

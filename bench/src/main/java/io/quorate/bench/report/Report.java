@@ -13,13 +13,14 @@ import java.util.stream.Stream;
 /// The results as text: for each row, column and system the median, minimum and maximum, and the
 /// ratios of the medians. Rows with different columns or systems get tables of their own.
 public final class Report {
-  /// Starts the names of the rows that show how a count depends on the size of its range.
+  /// The prefix of the names of the rows that show how the time of a count depends on the size of
+  /// its range.
   public static final String COUNT_OF_RANGE = "count a range of ";
 
-  /// Starts the names of the rows of the scene `clients`.
+  /// The prefix of the names of the rows of the scene `clients`.
   public static final String JAVA_CLIENT = "Java client, ";
 
-  /// The same for the scene `trees`.
+  /// The prefix of the names of the rows of the scene `trees`.
   public static final String ZOOKEEPER_CLIENT = "ZooKeeper's client, ";
 
   private static final String MISSING = "–";
@@ -121,7 +122,8 @@ public final class Report {
     return values.size() == 1 ? middle : "%s (%s–%s)".formatted(middle, lowest, highest);
   }
 
-  /// A row without a column gets the plain quotient, because more may be better or worse in it.
+  /// Formats the ratio of Quorate's median to a peer's. A row in [Column#NONE] gets the plain
+  /// quotient, because it is not known whether a higher value is better in such a row.
   private static String ratio(String row, Column column, List<Double> ours, List<Double> theirs) {
     if (ours.isEmpty() || theirs.isEmpty()) {
       return MISSING;

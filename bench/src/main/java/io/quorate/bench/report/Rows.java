@@ -10,16 +10,16 @@ import java.util.regex.Pattern;
 
 /// Measures the selected rows of one cluster in one column, with the CPU time of its nodes.
 public final class Rows {
-  /// Ends the names of the rows with the CPU time of all nodes.
+  /// The suffix of the names of the rows that show the CPU time of all nodes per request.
   static final String CPU = ": CPU \u00b5s each";
 
-  /// More major page faults than this may have slowed a row.
+  /// The number of major page faults above which paging may have slowed the measurement of a row.
   private static final long MAX_FAULTS = 100;
 
-  /// What a row shows of a result. The label ends the row's name.
+  /// The figure of a result that a row shows. The unit's label is the end of the row's name.
   public enum Unit {
     RATE("per second"),
-    /// The median of a repeated step.
+    /// The median duration of a repeated step, in milliseconds.
     MILLIS("ms"),
     P50("p50 ms"),
     P99("p99 ms");
@@ -45,6 +45,8 @@ public final class Rows {
   private final Pattern selection;
   private final CompileTime compileTime;
 
+  /// Prepares the measurements of one running cluster.
+  ///
   /// @param selection selects the rows whose names contain a match
   public Rows(
       Table table, Product system, long[] pids, Pattern selection, CompileTime compileTime) {
@@ -63,9 +65,11 @@ public final class Rows {
     return name + ": " + unit.label;
   }
 
-  /// Adds a row for each unit, if one of them is selected.
+  /// Runs a measurement and adds a row for each unit, provided that at least one of these rows is
+  /// selected.
   ///
-  /// @param measurement its count divides the CPU time; with a count of 0, that is not reported
+  /// @param measurement the measurement to run. The CPU time is divided by its result's count, and
+  ///   is not reported if that count is 0
   public void measure(String name, Callable<Result> measurement, Unit... units) throws Exception {
     if (!isSelected(name, units)) {
       return;

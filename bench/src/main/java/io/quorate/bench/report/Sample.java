@@ -56,7 +56,7 @@ public record Sample(String row, Column column, Product system, int round, doubl
     }
     var column = Column.withLabel(fields[1]).orElseThrow(() -> new IllegalArgumentException(line));
     var system = Product.withLabel(fields[2]).orElseThrow(() -> new IllegalArgumentException(line));
-    double value = new BigDecimal(fields[4]).doubleValue(); // refuses NaN and Infinity
+    double value = new BigDecimal(fields[4]).doubleValue(); // `BigDecimal` refuses NaN and Infinity
     return new Sample(fields[0], column, system, Integer.parseInt(fields[3]), value);
   }
 }

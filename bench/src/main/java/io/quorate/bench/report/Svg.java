@@ -2,18 +2,18 @@ package io.quorate.bench.report;
 
 import java.util.Locale;
 
-/// A picture. It has its own white background, so it is legible on light and on dark pages.
+/// An SVG picture. It has its own white background, so it is legible on light and on dark pages.
 public final class Svg {
   static final String INK = "#1f2328";
   static final String MUTED = "#59636e";
   static final String GRID = "#d8dee4";
 
-  /// These two differ for the colour-blind as well.
+  /// The two colours for series, blue and orange, which colour-blind readers can also tell apart.
   static final String BLUE = "#0a64b4";
 
   static final String ORANGE = "#c24e00";
 
-  /// The part of a text that lies at its position.
+  /// Which part of a text label is placed at the label's x position.
   enum Anchor {
     START,
     MIDDLE,
@@ -43,7 +43,9 @@ public final class Svg {
     return String.format(Locale.ROOT, "%.1f", value);
   }
 
-  /// @param y the baseline
+  /// Draws a text label.
+  ///
+  /// @param y the position of the text's baseline
   void label(double x, double y, Anchor anchor, String colour, String content) {
     text.append(
         "<text x=\"%s\" y=\"%s\" text-anchor=\"%s\" fill=\"%s\">%s</text>\n"

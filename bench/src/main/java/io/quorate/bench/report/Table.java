@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The measurements of a run. A table reads and adds the measurements of one column, and [#in]
-/// leads to the other columns. [Report] prints them.
+/// The measurements of a run. Each instance reads and adds the measurements of one column, and
+/// [#in] returns a view of another column. [Report] prints the measurements.
 public final class Table {
-  /// The units of the rows in which more is better.
+  /// Matches the units of the rows in which a higher value is better.
   private static final Pattern RATE =
       Pattern.compile(": ((puts |pairs |hand-overs |MB )?per second|share of|rate relative)[^:]*$");
 
@@ -34,12 +34,12 @@ public final class Table {
     return new Table(new ArrayList<>(samples), Column.NONE, 1);
   }
 
-  /// Another column of the same measurements.
+  /// Returns a view of the same measurements that reads and adds those of another column.
   public Table in(Column other) {
     return new Table(samples, other, round);
   }
 
-  /// The same measurements, to which it adds the measurements of another round.
+  /// Returns a view of the same measurements that records new measurements under the given round.
   public Table inRound(int number) {
     return new Table(samples, column, number);
   }
@@ -98,7 +98,8 @@ public final class Table {
         : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
   }
 
-  /// Above 1 if our value is better. Rates should be high, and times and sizes low.
+  /// Returns how many times better our value is than theirs, so the result is above 1 if ours is
+  /// better. Rates should be high, and times and sizes low.
   static double timesAsGood(String row, double ours, double theirs) {
     return RATE.matcher(row).find() ? ours / theirs : theirs / ours;
   }

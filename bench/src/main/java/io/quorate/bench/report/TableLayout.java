@@ -62,6 +62,8 @@ record TableLayout(List<String> lines) {
     return line.split("\\|", -1).length - 2;
   }
 
+  /// Returns the table as Markdown, with the values of a run filled in.
+  ///
   /// @throws Figure.NotMeasuredException if the run has no value for one of the figures
   String filledFrom(Table run) {
     return FIGURE

@@ -37,14 +37,15 @@ public final class WarmUpPlot {
   private static final int GAP = 62;
   private static final int GRID_LINES = 4;
 
-  /// A line is the median of this many laps, because single laps differ widely.
+  /// The number of warm-up laps over which a line of the plot takes the median, because the rates
+  /// of single laps differ widely.
   private static final int SMOOTHED = 5;
 
   private WarmUpPlot() {}
 
-  /// The name of the row with a rate of one lap.
+  /// Returns the name of the row that holds a rate measured in one lap of the warm-up.
   ///
-  /// @param seconds the end of the lap
+  /// @param seconds the time at which the lap has ended
   public static String row(String rate, long seconds) {
     return "warm-up after %s s: %s".formatted(seconds, rate);
   }
@@ -53,7 +54,7 @@ public final class WarmUpPlot {
     return ROW.matcher(sample.row()).matches();
   }
 
-  /// The rates of each system by the ends of their laps.
+  /// Returns each system's rates for one panel, by the second at which their warm-up lap has ended.
   private static Map<Product, NavigableMap<Integer, Double>> lines(Table table, String panel) {
     var lines = new TreeMap<Product, NavigableMap<Integer, Double>>();
     for (var sample : table.samples()) {
@@ -67,7 +68,8 @@ public final class WarmUpPlot {
     return lines;
   }
 
-  /// Empty if the table has no such laps.
+  /// Draws the plot, or returns nothing if the table has no warm-up measurements of the scene
+  /// `clients`.
   static Optional<Svg> draw(Table table) {
     var first = lines(table, PANELS.getFirst());
     if (first.isEmpty()) {

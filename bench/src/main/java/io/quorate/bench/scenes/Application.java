@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// The work of an application: it creates, updates, counts, lists and watches objects of some
 /// kilobytes. All requests are spread over all nodes.
 public final class Application implements Workload {
-  /// With fewer keys, two updates of a key could be in flight.
+  /// The smallest number of keys that the workload accepts. With fewer keys, two updates of the
+  /// same key could be in flight.
   public static final int MIN_KEYS = 1_000;
 
   private static final String CREATIONS = "creations by transaction, 64 in flight";
@@ -49,12 +50,13 @@ public final class Application implements Workload {
   private static final int MIN_REPEATS = 3;
   private static final Duration SLOW_PACE = Duration.ofMillis(20);
 
-  /// Requests beside a list keep their pace without waiting for answers. Otherwise a stall would
-  /// delay only one request, and not show in the percentile.
+  /// The interval between the requests that are measured while a list runs. They keep this pace
+  /// without waiting for answers, because a stall would otherwise delay only one request, and not
+  /// show in the percentile.
   private static final Duration PACE_BESIDE_LIST = Duration.ofMillis(5);
 
-  /// The row of gets beside a list runs this many times as long as other rows, so that 20 or more
-  /// gets lie above its p99.
+  /// The factor by which the measurement of gets during a list runs longer than other rows, so that
+  /// 20 or more gets lie above its p99.
   private static final int BESIDE_LIST_FACTOR = 5;
 
   private interface Step {
@@ -72,7 +74,9 @@ public final class Application implements Workload {
   private @Nullable WorkQueue queue;
   private int warmRounds;
 
-  /// @param time duration of a row. Rows of single reads take half of it.
+  /// Connects to the nodes.
+  ///
+  /// @param time the duration of a row. Rows of single reads take half of it.
   public Application(List<String> addresses, int keys, Duration time) {
     this.addresses = addresses;
     this.client = new RoundRobin(addresses);
@@ -96,8 +100,9 @@ public final class Application implements Workload {
     Batches.of(VALUE_BYTES).write(client, data.keys, (_, count) -> data.putMany(count));
   }
 
-  /// The writes of the warm-up go to other keys than the measured ones. Otherwise the faster system
-  /// would have more old versions to skip in the measured reads.
+  /// Runs one lap of the warm-up, and returns its rates. Its writes go to other keys than the
+  /// measured ones, because the faster system would otherwise have more old versions to skip in the
+  /// measured reads.
   @Override
   public Map<String, Double> lap(Duration duration) throws InterruptedException {
     var queue = queue();
@@ -120,7 +125,8 @@ public final class Application implements Workload {
     return rates;
   }
 
-  /// The new keys have another prefix, so the reads find as many keys as on the new cluster.
+  /// Measures the rows on a warm cluster. The keys that this creates have another prefix, so the
+  /// reads find as many keys as on the new cluster.
   @Override
   public void measureWarm(Rows rows) throws Exception {
     int writes = data.keys / 5;
@@ -155,7 +161,8 @@ public final class Application implements Workload {
         P99);
   }
 
-  /// Writes the keys even if the row is not selected, because the later rows read them.
+  /// Writes `count` keys, and measures that if the row is selected. The keys are written in any
+  /// case, because later rows read them.
   private void alwaysSwap(Rows rows, String name, int count) throws Exception {
     if (rows.isSelected(name, RATE)) {
       rows.measure(name, () -> swap(data, count), RATE);
@@ -250,7 +257,7 @@ public final class Application implements Workload {
     }
   }
 
-  /// Repeats a step for some time. The latencies are without the first third of the repeats, which
+  /// Repeats a step for some time. The latencies leave out the first third of the repeats, which
   /// fill the caches.
   private static Result repeat(Duration duration, Step step) throws InterruptedException {
     var micros = new ArrayList<Long>();

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 
-/// Measures the age of a continuous backup's copy in a bucket, which is what the loss of the site
-/// costs. It needs rclone 1.65 or later on PATH, which also serves S3.
+/// Measures the age of a continuous backup's copy in an S3 bucket, which is how much data the loss
+/// of the site would cost. The scene needs rclone 1.65 or later on PATH, which also acts as the S3
+/// server.
 public final class BackupUpload {
   public static final String ROWS = "backup, upload: ";
 
@@ -31,6 +32,8 @@ public final class BackupUpload {
   private final String program;
   private final Table table;
 
+  /// Prepares the measurement on a running cluster.
+  ///
   /// @param program the launcher `quorate`
   public BackupUpload(Contender contender, String program, Table table) {
     this.contender = contender;
@@ -38,7 +41,7 @@ public final class BackupUpload {
     this.table = table;
   }
 
-  /// Prints a note if rclone is missing.
+  /// Returns whether a suitable rclone is installed, and prints a note if not.
   public static boolean hasRclone() throws IOException, InterruptedException {
     var check = new ProcessBuilder("sh", "-c", "rclone serve --help 2>&1 | grep -q '^  s3 '");
     boolean isFound = check.start().waitFor() == 0;

@@ -23,12 +23,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Large work on many small keys: a delete of all of them, and a restart.
+/// Measures large operations on many small keys: a delete of all of them, and a restart.
 public final class Bulk {
   private static final int VALUE_BYTES = 100;
   private static final Batches BATCHES = new Batches(2_000);
 
-  /// Lets a node accept the transactions that load it.
+  /// The server flag that lets a node accept the large transactions with which the keys are loaded.
   public static final String TXN_FLAG = "--max-txn-ops=" + BATCHES.size();
 
   /// The status codes after which a call may have taken effect, or may still do so.
@@ -40,7 +40,8 @@ public final class Bulk {
   private static final Duration PACE = Duration.ofMillis(10);
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
-  /// Puts flow again once no wait has been longer than [#CALM_MILLIS] for this many seconds.
+  /// After a delete, puts count as flowing again once none has waited longer than [#CALM_MILLIS]
+  /// for this many seconds.
   private static final int CALM_SECONDS = 3;
 
   private static final int CALM_MILLIS = 500;
@@ -78,7 +79,7 @@ public final class Bulk {
         name + "seconds until the first count");
   }
 
-  /// One request deletes all keys.
+  /// Measures one request that deletes all keys.
   public void delete() throws Exception {
     fill(contender.leaderChannel(), data.keys, data::putInOrder);
     var all =
@@ -92,7 +93,7 @@ public final class Bulk {
                 KVGrpc.newBlockingStub(leader).deleteRange(all.build()).getDeleted()));
   }
 
-  /// One request revokes the lease of all keys.
+  /// Measures one request that revokes the lease to which all keys are attached.
   public void endLease() throws Exception {
     var grant = LeaseGrantRequest.newBuilder().setTTL(PATIENCE.toSeconds()).build();
     long lease = LeaseGrpc.newBlockingStub(contender.leaderChannel()).leaseGrant(grant).getID();
@@ -102,7 +103,7 @@ public final class Bulk {
         leaseRows(data.keys), leader -> LeaseGrpc.newBlockingStub(leader).leaseRevoke(revoke));
   }
 
-  /// Another client puts other keys meanwhile. Both call the leader.
+  /// Measures a delete while another client puts other keys. Both clients call the leader.
   private void besidePuts(List<String> rows, Consumer<Channel> delete) throws Exception {
     contender.awaitSync();
     int leader = contender.awaitLeader();
@@ -122,7 +123,8 @@ public final class Bulk {
     }
   }
 
-  /// Needs a single node.
+  /// Measures the memory and the restart of a node with many keys. The cluster must have a single
+  /// node.
   public void restart() throws Exception {
     fill(contender.leaderChannel(), data.keys, data::putInOrder);
     long memory = Usage.ownBytes(contender.pids()[0]);
@@ -130,13 +132,14 @@ public final class Bulk {
     report(restartRows(data.keys), memory / 1e6, restart.getSeconds(), restart.countSeconds());
   }
 
-  /// The nodes need [#TXN_FLAG].
+  /// Loads the keys in large transactions. The nodes must have been started with [#TXN_FLAG].
   static void fill(Channel leader, int keys, Batches.Puts puts) throws InterruptedException {
     double seconds = BATCHES.write(leader, keys, puts);
     System.err.printf(Locale.ROOT, "  %,d keys are loaded in %.1f s%n", keys, seconds);
   }
 
-  /// If the call times out, the delete has ended once a linearizable get misses the last key.
+  /// Runs the delete, and waits until it has ended. If its call times out, the delete counts as
+  /// ended once a linearizable get no longer finds the last key.
   private void deleteAll(Channel channel, Consumer<Channel> delete) throws InterruptedException {
     var stub =
         KVGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -171,7 +174,8 @@ public final class Bulk {
     }
   }
 
-  /// Waits until puts flow again, because a store may stall after it has answered the delete.
+  /// Returns the longest pause of the puts around a delete. It first waits until puts flow again,
+  /// because a store may stall after it has answered the delete.
   private static double longestWaitMillis(Writers writer) throws InterruptedException {
     var goesOn = Generator.during(PATIENCE);
     double longest = 0;

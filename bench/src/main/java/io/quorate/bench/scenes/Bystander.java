@@ -9,19 +9,24 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// What a well-behaved [Tenant] has experienced. It puts and lists in turn. Each second, it renews
-/// a lease of five seconds. It logs in once, and that latency does not count.
+/// The latencies and errors that a well-behaved [Tenant] has experienced. The tenant alternates
+/// between puts and lists, and renews a lease of five seconds every second. It logs in once, and
+/// that latency does not count.
 ///
 /// @param errors the failed calls, and the loss of the lease
 public record Bystander(double p50Millis, double p99Millis, List<String> errors) {
   public static final int PER_SECOND = 100;
 
-  /// @param tenant must be [filled][Tenant#fill]
+  /// Observes a tenant that makes [#PER_SECOND] calls per second.
+  ///
+  /// @param tenant a tenant whose keys have been [filled][Tenant#fill]
   public static Bystander observe(Tenant tenant, Duration length) throws InterruptedException {
     return observe(tenant, length, PER_SECOND);
   }
 
-  /// @param perSecond the number of its puts and lists in each second
+  /// Observes a tenant for the given time.
+  ///
+  /// @param perSecond the number of the tenant's puts and lists in each second
   public static Bystander observe(Tenant tenant, Duration length, int perSecond)
       throws InterruptedException {
     var errors = new ConcurrentLinkedQueue<String>();

@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
 /// Counts the changes of leader in a cluster that is noisy, but has no sick node. CPU hogs compete
 /// with all nodes, the links lose 1 % of their packets, and the nodes pause in turn.
 public final class CalmCluster {
-  /// Where the nodes are.
+  /// The geographical layout of the nodes, which sets the round trips between them.
   public enum Layout {
     ROOM("one room", 0, 0, 0),
     REGIONS("three regions", 30, 80, 100);
 
-    /// Starts the names of its rows.
+    /// The prefix of the names of this layout's rows.
     public final String title;
 
     private final int firstToSecond;

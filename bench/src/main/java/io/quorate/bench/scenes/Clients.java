@@ -52,7 +52,9 @@ public final class Clients implements Workload {
     }
   }
 
-  /// @param prefix starts the names of the rows
+  /// The kinds of calls that one scene measures.
+  ///
+  /// @param prefix the prefix of the names of the scene's rows
   private record Mix(String prefix, List<Kind> kinds) {
     static final Mix OWN_CLIENT =
         new Mix(
@@ -78,8 +80,8 @@ public final class Clients implements Workload {
 
   private final List<String> parents = children("/parents", PARENTS);
 
-  /// The znodes of the current row of creates. They are deleted after it, so the tree keeps its
-  /// size.
+  /// The znodes that the current measurement of creates has made. They are deleted after that
+  /// measurement, so that the tree keeps its size.
   private final List<String> created = new ArrayList<>();
 
   /// The keys that each client watches.
@@ -90,7 +92,9 @@ public final class Clients implements Workload {
 
   private long changes;
 
-  /// @param time duration of a row
+  /// Creates the workload for a system's own Java clients.
+  ///
+  /// @param time the duration of a row
   Clients(List<StoreClient> clients, Duration time) {
     this(Mix.OWN_CLIENT, clients, time);
   }
@@ -106,7 +110,7 @@ public final class Clients implements Workload {
     return new Clients(connect(system, addresses), time);
   }
 
-  /// Uses ZooKeeper's client, whichever system serves it.
+  /// Creates the workload with ZooKeeper's client, whichever system serves that client.
   public static Clients ofZooKeeper(List<String> addresses, Duration time) throws Exception {
     return new Clients(Mix.ZNODES, connect(Product.ZOOKEEPER, addresses), time);
   }
@@ -146,7 +150,8 @@ public final class Clients implements Workload {
       watchedKeys.add(watched);
       watched.forEach(key -> awaited.put(key, new ConcurrentLinkedQueue<>()));
       create(parent, watched);
-      client.readUpToDate(parent).get(); // its node has all keys before a local read or an event
+      // This read ensures that the client's node has all keys before any local read or event.
+      client.readUpToDate(parent).get();
       client.watch(parent, key -> awaited(key).remove().complete(key));
     }
   }
@@ -238,7 +243,8 @@ public final class Clients implements Workload {
         });
   }
 
-  /// Completes once the write is answered, and the client of the next node has its event.
+  /// Writes a watched key. The future completes once the write is answered, and the client of the
+  /// next node has received its event.
   private CompletableFuture<?> watchedWrite(StoreClient client, List<String> watched) {
     var key = anyOf(watched);
     var event = new CompletableFuture<String>();
@@ -254,7 +260,7 @@ public final class Clients implements Workload {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /// Random, so that no system can compress it.
+  /// Returns a value of random bytes, so that no system can compress it.
   private byte[] newValue() {
     var value = new byte[VALUE_BYTES];
     random.nextBytes(value);

@@ -44,6 +44,8 @@ public final class ContinuousBackup {
   private final Path archive;
   private final NodeProcess command;
 
+  /// Prepares the measurements on a running cluster.
+  ///
   /// @param program the launcher `quorate`
   public ContinuousBackup(Contender contender, String program, Table table) {
     this.contender = contender;
@@ -70,7 +72,8 @@ public final class ContinuousBackup {
     command.process().waitFor();
   }
 
-  /// The rate with the backup is compared with the mean of the rates before and after it.
+  /// Measures what the backup costs the cluster's writers. The rate of puts with the backup is
+  /// compared with the mean of the rates before and after it.
   public void writers(Duration warmUp, Duration lap) throws Exception {
     var channel = contender.leaderChannel();
     var data = new Dataset(KEYS, VALUE_BYTES);
@@ -98,8 +101,8 @@ public final class ContinuousBackup {
     replay(Math.max(before, after));
   }
 
-  /// Measures the speed of the log's replay, as the difference between extracting the last moment
-  /// and the first. Both extractions have the same work, except for the log.
+  /// Measures how fast the archived log is replayed, from the difference in time between extracting
+  /// the last restore point and the first. Both extractions do the same work, except for the log.
   private void replay(double writesPerSecond) throws IOException, InterruptedException {
     var newest = run("list").getAsJsonArray("generations").asList().getLast().getAsJsonObject();
     long start = System.nanoTime();
@@ -111,7 +114,8 @@ public final class ContinuousBackup {
     report(WRITERS + "replay relative to the writes", (last - first) / seconds / writesPerSecond);
   }
 
-  /// @return the revision of `default`
+  /// Extracts a restore point from the archive, and returns the revision of the group `default` in
+  /// it.
   private long extract(String name, String... options) throws IOException, InterruptedException {
     var arguments =
         Stream.concat(Stream.of(archive.resolveSibling(name).toString()), Stream.of(options));
@@ -155,7 +159,8 @@ public final class ContinuousBackup {
     return (Usage.of(contender.pids()).cpuMicros() - before) / 1e4 / lap.toSeconds();
   }
 
-  /// The command saves a base of large values.
+  /// Measures the time and memory that the backup command needs to save a base backup of large
+  /// values.
   public void memory(int megabytes) throws Exception {
     var data =
         new Dataset(Math.toIntExact(megabytes * 1_000_000L / LARGE_VALUE_BYTES), LARGE_VALUE_BYTES);

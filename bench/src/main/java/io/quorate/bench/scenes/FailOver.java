@@ -44,7 +44,7 @@ final class FailOver {
               answer.get();
               answered.compareAndSet(0, System.nanoTime());
             } catch (Exception e) {
-              // There is no new leader yet.
+              // The failure is ignored, because puts fail until there is a new leader.
             }
           },
           Runnable::run);

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A load with which one [Tenant] tries to take a whole node. The tenant must be
-/// [filled][Tenant#fill].
+/// The kinds of load with which one [Tenant] tries to monopolize a node. The tenant's keys must
+/// have been [filled][Tenant#fill].
 public enum Flood {
   LISTS(64),
   WATCHES(4),
@@ -37,7 +37,7 @@ public enum Flood {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  /// The flood goes on until the result is closed.
+  /// Starts this flood, which continues until the returned object is closed.
   public Running begin(Tenant tenant) throws InterruptedException {
     var watchers =
         this == WATCHES ? tenant.watch("watched", WATCH_STREAMS, WATCHES_PER_STREAM) : null;
@@ -68,8 +68,8 @@ public enum Flood {
                     open.getSession(), 1 + number % WRITES_PER_SESSION, Tenant.OBJECT));
   }
 
-  /// Keeps requests in flight. A refused request is repeated after 100 ms, as etcd's clients do.
-  /// Without that pause, the generator would take the cores.
+  /// A running flood, which keeps requests in flight. A refused request is repeated after 100 ms,
+  /// as etcd's clients do. Without that pause, the load generator would use up the cores.
   public static final class Running implements AutoCloseable {
     private final LongAdder served = new LongAdder();
     private final @Nullable Watchers watchers;
@@ -103,12 +103,13 @@ public enum Flood {
       return served.sum();
     }
 
-    /// Null unless the flood has watches.
+    /// Returns the flood's watchers, or null unless the flood has watches.
     public @Nullable Watchers watchers() {
       return watchers;
     }
 
-    /// Sends no further request. Those in flight end with the tenant's connection.
+    /// Stops the flood from sending further requests. The requests in flight end when the tenant's
+    /// connection is closed.
     @Override
     public void close() {
       isOver = true;

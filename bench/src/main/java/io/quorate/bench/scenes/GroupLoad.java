@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Measures puts to random keys of one or several groups at the same time. The total number of
-/// requests in flight is the same.
+/// requests in flight is the same for each number of groups.
 public final class GroupLoad {
   private static final Metadata.Key<String> GROUP =
       Metadata.Key.of(Headers.GROUP, Metadata.ASCII_STRING_MARSHALLER);

@@ -42,7 +42,8 @@ public final class LargeStore implements AutoCloseable {
   private static final int LEASES = 5_000;
   private static final int WRITES_PER_SECOND = 600;
 
-  /// One of this many writes is that of a pod. The others renew leases.
+  /// The number of writes per write of a pod: one in this many writes updates a pod, and the rest
+  /// renew leases.
   private static final int WRITES_PER_POD = 6;
 
   /// The time between compactions: a fifth of the period that Kubernetes uses. If the writes last
@@ -65,7 +66,9 @@ public final class LargeStore implements AutoCloseable {
   private final RoundRobin connections;
   private final Channel channel;
 
-  /// @param selection selects the parts whose names contain a match
+  /// Prepares a store with pods of the given total size.
+  ///
+  /// @param selection selects the parts of the scene whose names contain a match
   /// @param hasGroup whether the data are in another group than `default`
   public LargeStore(
       Contender contender, Table table, Pattern selection, int megabytes, boolean hasGroup)
@@ -90,7 +93,9 @@ public final class LargeStore implements AutoCloseable {
     return hasGroup ? GroupLoad.inGroup(plain, GROUP) : plain;
   }
 
-  /// @param time how long the writes of Kubernetes last
+  /// Fills the store, and runs the selected parts of the scene.
+  ///
+  /// @param time how long the simulated writes of Kubernetes last
   public void measure(Duration time) throws Exception {
     double seconds =
         Batches.of(POD_BYTES).write(channel, pods.keys, (_, count) -> pods.putMany(count));
@@ -177,7 +182,7 @@ public final class LargeStore implements AutoCloseable {
               }
 
               @Override
-              public void onError(Throwable e) {} // its events count as missing
+              public void onError(Throwable e) {} // the events of a failed watch count as missing
 
               @Override
               public void onCompleted() {}
@@ -210,7 +215,8 @@ public final class LargeStore implements AutoCloseable {
     report("snapshot: seconds", (System.nanoTime() - start) / 1e9);
   }
 
-  /// The keys are random, so each file of a store dies little by little.
+  /// Overwrites the data several times, and measures the disk usage. The keys are chosen at random,
+  /// so the data in each file of a store become obsolete only gradually.
   private void overwrite() throws Exception {
     long written = Usage.writtenBytes(pid());
     int part = pods.keys / COMPACTIONS_PER_OVERWRITE;

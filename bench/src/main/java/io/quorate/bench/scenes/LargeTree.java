@@ -21,7 +21,7 @@ import org.apache.zookeeper.ZooKeeper;
 
 /// Fills one server with znodes of 100 bytes, through ZooKeeper's client, and restarts it.
 public final class LargeTree {
-  /// One `multi` creates a parent with its children: this many znodes.
+  /// The number of znodes that one `multi` creates: a parent and its children.
   private static final int FAMILY = 100;
 
   private static final int PARENTS_PER_DIRECTORY = 1_000;

@@ -9,8 +9,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The changes of leader in the logs of a cluster, by group. No metric tells an election from a
-/// hand-over.
+/// The changes of leader that the logs of a cluster show, by group. The logs are needed because no
+/// metric distinguishes an election from a hand-over.
 record LeaderChanges(Map<String, Integer> termsByGroup, Map<String, Integer> handOversByGroup) {
   private static final String GROUP = "(?:group (\\w+): )?";
   private static final Pattern TERM = Pattern.compile(GROUP + "\\w+ is the leader in [^:]+");
@@ -18,7 +18,8 @@ record LeaderChanges(Map<String, Integer> termsByGroup, Map<String, Integer> han
 
   static LeaderChanges in(List<String> logs) {
     var all = String.join("\n", logs);
-    // Each node logs a term, and may do so again after it has lost the leader for a while.
+    // Lines about the same term are counted once, because each node logs the term, and may log it
+    // again after it has lost the leader for a while.
     var terms = new TreeMap<String, MatchResult>();
     TERM.matcher(all).results().forEach(term -> terms.put(term.group(), term));
     return new LeaderChanges(
@@ -43,7 +44,7 @@ record LeaderChanges(Map<String, Integer> termsByGroup, Map<String, Integer> han
     return rest;
   }
 
-  /// The terms that no hand-over explains.
+  /// Returns the number of elections, which is the number of new terms that no hand-over explains.
   int elections() {
     return minus(termsByGroup, handOversByGroup).values().stream().reduce(0, Integer::sum);
   }

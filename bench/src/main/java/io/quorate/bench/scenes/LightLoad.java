@@ -17,7 +17,8 @@ public final class LightLoad {
 
   private LightLoad() {}
 
-  /// The puts go to all nodes in turn, and keep their pace without waiting for answers.
+  /// Measures a cluster under the light load. The puts go to all nodes in turn, and keep their pace
+  /// without waiting for answers.
   public static void measure(Contender contender, Table table, Duration time) throws Exception {
     contender.awaitLeader();
     var data = new Dataset(KEYS, VALUE_BYTES);

@@ -29,7 +29,9 @@ public final class Locks {
   /// field.
   private volatile long released;
 
-  /// @param warmUpSeconds time before each kind of measurement
+  /// Prepares the lock measurements for one system.
+  ///
+  /// @param warmUpSeconds the warm-up time before each kind of measurement
   /// @param seconds time of each measurement
   /// @param leader the node that the lone client calls
   /// @param lockers creates a client that calls the node with this number
@@ -85,7 +87,8 @@ public final class Locks {
     return System.nanoTime() + seconds * 1_000_000_000L;
   }
 
-  /// The time of each pair, sorted.
+  /// Locks and unlocks repeatedly with one client, and returns the sorted durations of these pairs
+  /// of calls in nanoseconds.
   private static long[] pairs(Locker locker, int seconds) throws Exception {
     var nanos = new ArrayList<Long>();
     long end = end(seconds);
@@ -97,7 +100,8 @@ public final class Locks {
     return sorted(nanos);
   }
 
-  /// The time of each hand-over, sorted.
+  /// Lets all clients compete for the lock, and returns the sorted durations of the hand-overs from
+  /// one holder to the next.
   private long[] compete(List<Locker> all, int seconds) throws Exception {
     released = 0;
     long end = end(seconds);

@@ -15,8 +15,8 @@ import io.quorate.bench.systems.Usage;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 
-/// The CPU time that requests to the leader take on the node loops. That thread limits a node on a
-/// machine with many cores.
+/// Measures the CPU time that requests to the leader take on the node loops. The node loop is the
+/// thread that limits a node on a machine with many cores.
 public record LoopCost(Contender contender, H2load h2load, Table table, int clientLoops) {
   private static final int KEYS = 1_000;
   private static final int VALUE_BYTES = 256;
@@ -24,14 +24,15 @@ public record LoopCost(Contender contender, H2load h2load, Table table, int clie
   private static final int LISTS_IN_FLIGHT = 4;
   private static final int CONNECTIONS = 1_000;
 
-  /// Starts the name of a node loop's thread, because the nodes are named n1, n2 and so on.
+  /// The prefix of the name of a node loop's thread. It ends with `n` because the nodes are named
+  /// n1, n2 and so on.
   private static final String NODE_LOOP = "quorate-n";
 
   private interface Load {
     Result run(int seconds) throws Exception;
   }
 
-  /// Each row has a warm-up of its own, of a third of `warmUp`.
+  /// Measures all rows. Each row has a warm-up of its own, which lasts a third of `warmUp`.
   public void measure(boolean hasTls, Duration warmUp, Duration time) throws Exception {
     int leader = contender.awaitLeader();
     var channel = contender.channel(leader);

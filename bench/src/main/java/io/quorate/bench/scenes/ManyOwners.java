@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/// Measures what an application costs that has a lease, a watch and a write per second. A hundred
-/// of them own groups of one Quorate cluster. With etcd, each has a cluster of its own.
+/// Measures the cost of serving an application that has a lease, a watch and one write per second.
+/// A hundred such applications each own a group in one Quorate cluster. With etcd, each application
+/// has a cluster of its own.
 public final class ManyOwners {
   private static final int OWNERS = 100;
   private static final int LEASE_SECONDS = 15;
@@ -39,7 +40,9 @@ public final class ManyOwners {
     this.table = table;
   }
 
-  /// @param etcds the number of clusters of etcd
+  /// Starts the clusters and the applications, and measures the resources that the servers use.
+  ///
+  /// @param etcds the number of etcd clusters
   public void measure(Path directory, int etcds, Duration warmUp, Duration length)
       throws Exception {
     try {
@@ -98,7 +101,8 @@ public final class ManyOwners {
     }
   }
 
-  /// The writes are spread over each second. Leases are renewed after a third of their time.
+  /// Lets each application write once per second, with the writes spread over the second. Leases
+  /// are renewed after a third of their TTL.
   private void work(Duration length) throws InterruptedException {
     int count = tenants.size();
     new Generator(count, Duration.ofSeconds(1).dividedBy(count))

@@ -30,10 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// Measures how [Writers] at the leader fare while the protocol is switched, and while a node is
 /// replaced.
 public final class MemberChanges {
-  /// The data and the writers' history exceed the default quota.
+  /// The server flag that raises the quota, because the data and the writers' history exceed the
+  /// default quota.
   public static final String QUOTA_FLAG = "--quota-backend-bytes=" + (8L << 30);
 
-  /// Starts the names of the rows of [#switches].
+  /// The prefix of the names of the rows of [#switches].
   public static final String SWITCH = "switch of protocol, %s writers: ".formatted(Writers.COUNT);
 
   /// The protocols to switch to. Starting from Raft, this order covers all six switches between two
@@ -42,8 +43,8 @@ public final class MemberChanges {
 
   private static final int TOURS = 3;
 
-  /// The measurement of a switch lasts until this time after its answer. Before each switch, the
-  /// writers run for the same time without one.
+  /// How long the measurement of a protocol switch continues after the switch is answered. Before
+  /// each switch, the writers run undisturbed for the same time.
   private static final Duration SETTLING = Duration.ofMillis(500);
 
   private static final int VALUE_BYTES = 10_000;
@@ -59,7 +60,8 @@ public final class MemberChanges {
   private final Duration warmUp;
   private final Duration row;
 
-  /// The group with the data of a replacement; null for `default`.
+  /// The group that holds the data while the replacement of a node is measured, or null for
+  /// `default`.
   private @Nullable String group;
 
   public MemberChanges(Contender contender, Table table, int warmUpSeconds, int seconds) {
@@ -81,7 +83,7 @@ public final class MemberChanges {
         .build();
   }
 
-  /// The first tour is a warm-up.
+  /// Measures the writers during switches of protocol. The first pass through [#TOUR] is a warm-up.
   public void switches() throws Exception {
     int leader = contender.awaitLeader();
     try (var client = connect(leader);
@@ -107,17 +109,17 @@ public final class MemberChanges {
     }
   }
 
-  /// Starts the names of the rows of [#replacement].
+  /// Returns the prefix of the names of the rows of [#replacement].
   public static String replacementName(int megabytes) {
     return "replacing a node with %s MB, %s writers: ".formatted(megabytes, Writers.COUNT);
   }
 
-  /// Starts the names of the rows of [#replacementWithSmallKeys].
+  /// Returns the prefix of the names of the rows of [#replacementWithSmallKeys].
   public static String smallReplacementName(int keys) {
     return String.format(Locale.ROOT, "replacing a node with %,d small keys, 1 writer: ", keys);
   }
 
-  /// Starts the names of the rows of [#replacementWithMediumValues].
+  /// Returns the prefix of the names of the rows of [#replacementWithMediumValues].
   public static String mediumReplacementName(int keys, boolean isInOtherGroup) {
     return String.format(
         Locale.ROOT,
@@ -127,13 +129,13 @@ public final class MemberChanges {
         FEW_WRITERS);
   }
 
-  /// With large values, under full load.
+  /// Measures the replacement of a node that holds large values, under full load.
   public void replacement(int megabytes) throws Exception {
     fill(megabytes);
     replacement(replacementName(megabytes), Writers::new);
   }
 
-  /// With large values, under a light load.
+  /// Measures the replacement of a node that holds large values, under a light load.
   ///
   /// @param whenFilled runs before the node is replaced
   void quietReplacement(String name, int megabytes, Runnable whenFilled) throws Exception {
@@ -143,7 +145,7 @@ public final class MemberChanges {
     replacement(name, leader -> new Writers(leader, 1, LIGHT_PACE));
   }
 
-  /// With small values, under a light load.
+  /// Measures the replacement of a node that holds small values, under a light load.
   public void replacementWithSmallKeys(int keys) throws Exception {
     Bulk.fill(
         channel(contender.awaitLeader()), keys, new Dataset(keys, SMALL_VALUE_BYTES)::putInOrder);
@@ -151,7 +153,8 @@ public final class MemberChanges {
     replacement(smallReplacementName(keys), leader -> new Writers(leader, 1, LIGHT_PACE));
   }
 
-  /// With values that are just too small for value files, under some load.
+  /// Measures the replacement of a node whose values are just too small for value files, under a
+  /// moderate load.
   ///
   /// @param isInOtherGroup whether Quorate has the data in another group than `default`
   public void replacementWithMediumValues(int keys, boolean isInOtherGroup) throws Exception {
@@ -174,8 +177,8 @@ public final class MemberChanges {
     return group == null ? channel : GroupLoad.inGroup(channel, group);
   }
 
-  /// Kills a follower and deletes its data. The time runs from the first command until the empty
-  /// node votes.
+  /// Kills a follower, deletes its data, and measures its replacement. The measured time runs from
+  /// the first command of the replacement until the empty node votes.
   private void replacement(String name, Function<Channel, Writers> load) throws Exception {
     int leader = contender.awaitLeader();
     int victim = (leader + 1) % Contender.NODES;
@@ -203,8 +206,9 @@ public final class MemberChanges {
     }
   }
 
-  /// The call waits for a connection, because the channel may remember that the node was down. A
-  /// member of etcd refuses the call until it has applied its own promotion.
+  /// Counts all keys at a new node, retrying until it answers. The call waits for a connection,
+  /// because the channel may remember that the node was down. A member of etcd refuses the call
+  /// until it has applied its own promotion.
   private void countAllKeys(int node) throws InterruptedException {
     var zero = ByteString.copyFrom(new byte[1]);
     var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).setCountOnly(true).build();
@@ -223,7 +227,8 @@ public final class MemberChanges {
     }
   }
 
-  /// The values are random, so that no system can compress them.
+  /// Fills the store with the given amount of data. The values are random, so that no system can
+  /// compress them.
   private void fill(int megabytes) throws Exception {
     var leader = contender.leaderChannel();
     var random = new SplittableRandom(42);
@@ -280,7 +285,8 @@ public final class MemberChanges {
             .isPresent());
   }
 
-  /// etcd's procedure, with a learner. A voter would count in the quorum before it has the data.
+  /// Replaces a member by etcd's procedure, which adds a learner first. A new voter would count in
+  /// the quorum before it has the data.
   private void replaceInEtcd(Membership membership, int node, long id) throws Exception {
     membership.remove(id);
     long added = membership.addLearner(List.of(contender.peerUrl(node))).nodeId();
@@ -288,8 +294,9 @@ public final class MemberChanges {
     await(() -> tryToPromote(membership, added));
   }
 
-  /// etcd refuses while the learner lags, and times out while the leader is busy. A promotion that
-  /// timed out can still take effect, so the member list decides after a failure.
+  /// Tries to promote a learner of etcd, and returns whether it is now a voter. etcd refuses while
+  /// the learner lags, and times out while the leader is busy. A promotion that timed out can still
+  /// take effect, so the member list decides after a failure.
   private static boolean tryToPromote(Membership membership, long learner) {
     try {
       membership.promote(learner);

@@ -23,8 +23,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// Measures a move from three members of etcd to three nodes at the same ports, while a client
-/// writes.
+/// Measures a migration from three members of etcd to three Quorate nodes that take over the same
+/// ports, while a client writes.
 public final class MoveFromEtcd {
   private static final int VALUE_BYTES = 20_000;
   private static final int PUTS_TOGETHER = 50;
@@ -42,6 +42,8 @@ public final class MoveFromEtcd {
   private volatile boolean isWriting = true;
   private volatile long longestGap;
 
+  /// Prepares the migration from one running cluster to the other.
+  ///
   /// @param program the launcher `quorate`
   public MoveFromEtcd(Contender etcd, Contender quorate, String program, Table table) {
     this.etcd = etcd;
@@ -50,7 +52,7 @@ public final class MoveFromEtcd {
     this.table = table;
   }
 
-  /// The start of the rows for a size.
+  /// Returns the prefix of the names of the rows for a store of the given size.
   public static String rowsOf(int megabytes) {
     return "move, %s MB: ".formatted(megabytes);
   }

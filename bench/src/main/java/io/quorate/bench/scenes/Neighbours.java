@@ -37,9 +37,9 @@ public final class Neighbours {
       }
     }
     if (!contender.system.isEtcd()) {
-      // Each flood is run once as a warm-up, because it takes paths that the JVM has not compiled
-      // yet. The flood of stored answers is left out, because its answers would stay, and leave no
-      // room for those of the measurement.
+      // Each flood is run once as a warm-up, because it takes code paths that the JVM has not
+      // compiled yet. The flood of stored answers is left out, because its answers would stay, and
+      // leave no room for those of the measurement.
       for (var flood : floods) {
         if (flood != Flood.STORED_ANSWERS) {
           beside(flood, length.dividedBy(2), new Table());
@@ -77,7 +77,7 @@ public final class Neighbours {
         results.report(row + "events: per second", contender.system, watchers.events() / seconds);
       }
     }
-    Thread.sleep(length.dividedBy(2)); // the servers finish what they have taken on
+    Thread.sleep(length.dividedBy(2)); // lets the servers finish the flood's remaining work
   }
 
   private void report(Bystander seen, String how, Table results) {

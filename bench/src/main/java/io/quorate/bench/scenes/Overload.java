@@ -10,12 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Lists of 3 MB arrive at one node several times as fast as it can answer them. Each system gets a
-/// multiple of its own capacity.
+/// Measures an overloaded node: lists of 3 MB arrive several times as fast as the node can answer
+/// them. Each system gets a multiple of its own capacity.
 public final class Overload {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
-  /// Answers count only when the queue has formed.
+  /// The time at the start of the overload in which answers are not counted, because the queue has
+  /// not formed yet.
   private static final Duration SETTLING = DEADLINE.multipliedBy(2);
 
   private final Contender contender;

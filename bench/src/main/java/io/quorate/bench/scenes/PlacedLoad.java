@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Measures the cost of forwarding. The Java client calls a group that two of the three nodes have.
+/// Measures the cost of forwarding. The Java client calls a group that has replicas on only two of
+/// the three nodes.
 public final class PlacedLoad {
   private static final String GROUP = "placed";
   private static final int KEYS = 1_000;
@@ -35,7 +36,9 @@ public final class PlacedLoad {
     this.table = table;
   }
 
-  /// @param warmUp the time for all rows together
+  /// Creates the placed group, warms up, and measures all rows.
+  ///
+  /// @param warmUp the warm-up time for all rows together
   public void measure(Duration warmUp, Duration rowTime) throws Exception {
     contender.awaitLeader();
     try (var client = connect(contender.addresses())) {
@@ -50,7 +53,7 @@ public final class PlacedLoad {
             run(way.async(), operation, IN_FLIGHT.getLast(), each);
           }
         }
-        // The leader may have moved during the warm-up.
+        // The routes are determined again, because the leader may have moved during the warm-up.
         for (var way : ways(all.inGroup(GROUP)).entrySet()) {
           rows(way.getKey(), way.getValue().async(), rowTime);
         }
@@ -70,7 +73,9 @@ public final class PlacedLoad {
         .orElseThrow();
   }
 
-  /// @param client its first endpoint lacks the replica
+  /// Returns a client for each way of reaching the group, by the name of that way.
+  ///
+  /// @param client a client whose first endpoint has no replica of the group
   private static Map<String, QuorateClient> ways(QuorateClient client) {
     client.only(1).get("key"); // waits for a leader
     var status = client.only(1).status();

@@ -17,10 +17,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 
-/// Measures three nodes that are far apart. Each client is next to its node, and the region of the
-/// leader is called a.
+/// Measures three nodes in regions that are far apart. Each client is next to its node. The regions
+/// are called a, b and c, and the leader is in a.
 public final class Regions {
-  /// Starts the names of the rows of [#newMember].
+  /// The prefix of the names of the rows of [#newMember].
   public static final String NEW_MEMBER = "new member with 200 MB at 100 ms: ";
 
   private static final String NARROW =
@@ -32,7 +32,7 @@ public final class Regions {
   /// The time in which nodes notice new distances.
   private static final Duration SETTLING = Duration.ofSeconds(18);
 
-  /// The time in which the queues of narrow links fill.
+  /// The time that the queues of links with limited bandwidth need to fill.
   private static final Duration FILLING = Duration.ofSeconds(6);
 
   private static final int CALLS = 11;
@@ -42,10 +42,10 @@ public final class Regions {
   private static final Duration MIXED = Duration.ofSeconds(5);
   private static final Duration GET_INTERVAL = Duration.ofMillis(7);
 
-  /// The groups in which rows are measured.
+  /// A configuration of groups in which the rows are measured.
   ///
-  /// @param title starts the names of the rows
-  /// @param keys takes all calls but transactions
+  /// @param title the prefix of the names of the rows
+  /// @param keys the group that takes all calls except transactions
   /// @param pair the two groups of a transaction
   private record Setting(String title, String keys, List<String> pair, GroupOptions options) {
     static final Setting PLAIN = new Setting("", "default", List.of("x", "y"), GroupOptions.NONE);
@@ -71,7 +71,7 @@ public final class Regions {
   private final Pattern rows;
   private final Duration warmUp;
 
-  /// The nodes must start while the links have no distance.
+  /// Prepares the scene for one system. The nodes must be started while the links have no delay.
   public Regions(DistantLinks links, Product system, Table table, Pattern rows, Duration warmUp) {
     this.links = links;
     this.system = system;
@@ -80,7 +80,9 @@ public final class Regions {
     this.warmUp = warmUp;
   }
 
-  /// @param leader its place in the addresses, which are in the order of the hosts
+  /// Puts the nodes into three regions, and measures the rows.
+  ///
+  /// @param leader the leader's index in `addresses`, which are in the order of the hosts
   public void measure(List<String> addresses, int leader) throws Exception {
     var nodes = List.of(leader, (leader + 1) % 3, (leader + 2) % 3);
     var inRegions = nodes.stream().map(addresses::get).toList();
@@ -90,7 +92,8 @@ public final class Regions {
     links.set(nodes.get(1) + 1, nodes.get(2) + 1, Duration.ofMillis(100), 0);
     awaitNotice();
     if (hasGroups()) {
-      // The nodes notice their distances at different times, so the leader may have moved.
+      // The leadership is moved back to region a. It may have moved away, because the nodes notice
+      // their distances at different times.
       try (var client = QuorateClient.connect(inRegions)) {
         leadAtFirstEndpoint(client);
       }
@@ -116,7 +119,8 @@ public final class Regions {
     links.setAll(Duration.ZERO, 0);
   }
 
-  /// Only Quorate measures distances.
+  /// Waits until the nodes have noticed the new distances. The wait is long only for Quorate,
+  /// because only Quorate measures distances.
   private void awaitNotice() throws InterruptedException {
     Thread.sleep(hasGroups() ? SETTLING : Duration.ofSeconds(1));
   }
@@ -202,7 +206,8 @@ public final class Regions {
     return nanos.sum() / 1e6 / count;
   }
 
-  /// The node in c falls silent just after a read. No put needs it for its quorum.
+  /// Measures the slowest put after the node in region c falls silent, just after it has served a
+  /// read. No put needs that node for its quorum.
   private void lostFollower(List<String> inRegions, Setting setting, List<Integer> nodes)
       throws Exception {
     var row = setting.row("slowest put after the loss of c", 0);
@@ -214,7 +219,7 @@ public final class Regions {
       writer.write(KEY, VALUE).get();
       reader.readUpToDate(KEY).get();
       nodes.subList(0, 2).forEach(node -> links.lose(node + 1, nodes.getLast() + 1, 1));
-      // Of fewer than a hundred puts, p99 is the slowest.
+      // There are fewer than a hundred puts, so their p99 is the slowest put.
       var puts =
           new Generator(1)
               .run(Generator.during(Duration.ofSeconds(2)), _ -> () -> writer.write(KEY, VALUE));
@@ -275,7 +280,8 @@ public final class Regions {
     }
   }
 
-  /// Counts only successful puts, and only after the queues have filled.
+  /// Measures the throughput of large puts over links with limited bandwidth. Only successful puts
+  /// count, and only after the links' queues have filled.
   private void narrowLinks(String address) throws Exception {
     links.setAll(FAR, NARROW_BYTES_PER_SECOND);
     awaitNotice();

@@ -15,15 +15,18 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 
-/// A restart of a node after SIGKILL. The times run from the start of the new process.
+/// The times that a node needs to serve again after SIGKILL, measured from the start of its new
+/// process.
 ///
-/// @param getSeconds until a get succeeds
-/// @param countSeconds until a count of all keys is answered, which is sent after that get
+/// @param getSeconds the time until a get succeeds
+/// @param countSeconds the time until a count of all keys is answered, which is sent after that get
 record Restart(double getSeconds, double countSeconds) {
   private static final Duration PATIENCE = Duration.ofMinutes(30);
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /// @param channel leads to node 0
+  /// Kills and restarts node 0, and measures its restart.
+  ///
+  /// @param channel a channel to node 0
   /// @param data the keys that the node holds
   static Restart measure(Contender contender, Channel channel, Dataset data)
       throws IOException, InterruptedException {

@@ -19,8 +19,8 @@ public final class RollingRestart {
   private static final int WARM_UP_IN_FLIGHT = 64;
   private static final byte[] VALUE = new byte[1_000];
 
-  /// The time from the stop of a node to that of the next. It is the same for all systems, so that
-  /// their percentiles cover equally many calls.
+  /// The time from the stop of one node to the stop of the next node. It is the same for all
+  /// systems, so that their percentiles cover equally many calls.
   private static final Duration STEP = Duration.ofSeconds(10);
 
   private final Contender contender;
@@ -56,7 +56,7 @@ public final class RollingRestart {
     }
   }
 
-  /// Puts and linearizable gets take turns.
+  /// Returns the request with the given number. Puts and linearizable gets alternate.
   private static Generator.Request request(StoreClient client, int number) {
     var key = key(number / 2 % KEYS);
     return () -> number % 2 == 0 ? client.write(key, VALUE) : client.readUpToDate(key);
@@ -66,7 +66,8 @@ public final class RollingRestart {
     return "/data/" + number;
   }
 
-  /// @return the seconds from SIGTERM until the node has answered a get
+  /// Stops a node with SIGTERM and starts it again. Returns the seconds from the signal until the
+  /// node has answered a get.
   private double restart(int node) throws Exception {
     long start = System.nanoTime();
     var process = contender.host(node).process().process();

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /// Measures what the sessions of the Java client cost: it compares its puts with those of
-/// `writingPlainly()`. The two take turns every quarter of a second, because the speed of the
-/// machine varies more than they differ.
+/// `writingPlainly()`. The two kinds of puts alternate every quarter of a second, because the speed
+/// of the machine varies more than their rates differ.
 public final class SessionCost {
   /// The numbers of calls in flight. The larger one needs more than one session.
   private static final List<Integer> THREADS = List.of(64, 256);

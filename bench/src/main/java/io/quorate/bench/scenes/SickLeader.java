@@ -29,7 +29,7 @@ public final class SickLeader {
     LOSSY_LINKS("links that lose 20 %"),
     CUT_LINK("no link to the client's node");
 
-    /// Starts the names of its rows.
+    /// The prefix of the names of this fault's rows.
     public final String title;
 
     Fault(String title) {
@@ -40,7 +40,7 @@ public final class SickLeader {
   private static final int PUTS_PER_SECOND = 50;
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
-  /// The time in which a system may react.
+  /// The time that a system gets to react after the fault begins.
   private static final Duration ONSET = Duration.ofSeconds(8);
 
   private static final String KEY = "/sick";
@@ -58,7 +58,9 @@ public final class SickLeader {
   private final Duration warmUp;
   private final Duration later;
 
-  /// @param later for how long to measure after the onset
+  /// Prepares the scene for one system.
+  ///
+  /// @param later how long to measure after the [#ONSET] has passed
   public SickLeader(
       DistantLinks links, Product system, Table table, Duration warmUp, Duration later) {
     this.links = links;
@@ -68,9 +70,11 @@ public final class SickLeader {
     this.later = later;
   }
 
-  /// Needs a new cluster, because Quorate remembers which nodes were slow.
+  /// Measures the puts while the leader has the given fault. Each call needs a new cluster, because
+  /// Quorate remembers which nodes were slow.
   ///
-  /// @param leader its place in the addresses and process ids, which are in the order of the hosts
+  /// @param leader the leader's index in `addresses` and `pids`, which are in the order of the
+  ///   hosts
   public void measure(Fault fault, List<String> addresses, long[] pids, int leader)
       throws Exception {
     int healthy = (leader + 1) % addresses.size();
@@ -98,7 +102,7 @@ public final class SickLeader {
         .handle((_, failure) -> puts.add(new Put(sentAt, System.nanoTime(), failure == null)));
   }
 
-  /// @return ends the fault
+  /// Inflicts a fault on the leader, and returns an object that ends the fault when it is closed.
   private AutoCloseable strike(Fault fault, int sickHost, int clientHost, long pid)
       throws IOException {
     if (fault == Fault.SLOW_CPU) {

@@ -36,6 +36,8 @@ public final class SmallRequests {
     Result run() throws Exception;
   }
 
+  /// Prepares the measurements on a running cluster.
+  ///
   /// @param rows selects the rows of the load whose names contain a match
   public SmallRequests(Contender contender, H2load load, Table table, Pattern rows, Sizes sizes) {
     this.contender = contender;
@@ -124,7 +126,7 @@ public final class SmallRequests {
     }
   }
 
-  /// @return answers per second
+  /// Runs one load, adds its rows to the table, and returns its answers per second.
   private double measured(String name, Kind kind, Run run) throws Exception {
     var before = Usage.of(contender.pids());
     var result = run.run();
@@ -148,7 +150,7 @@ public final class SmallRequests {
 
   /// Measures puts and gets of random keys at the leader, after a warm-up.
   ///
-  /// @param how names the rows
+  /// @param how a description of the setup, which becomes part of the rows' names
   /// @return answers per second, by the name of the load
   public Map<String, Double> putsAndGets(Channel leader, String how) throws Exception {
     ManyKeys.putRandom(leader, 256, sizes.manyKeysWarmUp);

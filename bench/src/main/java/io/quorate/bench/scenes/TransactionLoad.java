@@ -17,7 +17,8 @@ public final class TransactionLoad {
   private static final List<String> GROUPS = List.of("paxos", "raft", "zab");
   private static final int THREADS = 16;
 
-  /// Conflicts are rare with many keys, and frequent with few.
+  /// The number of keys for the rows in which conflicts are rare. The next constant is for the rows
+  /// in which they are frequent.
   private static final int MANY_KEYS = 10_000;
 
   private static final int FEW_KEYS = 8;
@@ -80,7 +81,9 @@ public final class TransactionLoad {
         });
   }
 
-  /// @param keys the number of the key in each group
+  /// Increments one key in each of the first groups, within a transaction.
+  ///
+  /// @param keys the number of the key to increment in each group
   private static boolean increment(SoftwareTransaction transaction, int... keys) {
     for (int i = 0; i < keys.length; i++) {
       var in = transaction.in(GROUPS.get(i));

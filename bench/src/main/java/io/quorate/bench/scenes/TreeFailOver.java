@@ -21,9 +21,9 @@ public final class TreeFailOver {
 
   private TreeFailOver() {}
 
-  /// Also restarts the killed node.
+  /// Kills the leader, waits until a write succeeds, and restarts the killed node.
   ///
-  /// @return milliseconds
+  /// @return the time without writes in milliseconds
   public static double once(Ensemble servers) throws Exception {
     int leader = servers.awaitLeader();
     var survivors = new ArrayList<>(servers.addresses());

@@ -10,19 +10,21 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/// Loads a cluster and its clients in laps, and records the rates of each lap. A lap has all kinds
-/// of requests, because a new kind makes a JVM discard compiled code.
+/// Warms up a cluster and its clients with repeated periods of load, called laps, and records the
+/// rates of each lap. Each lap has all kinds of requests, because a new kind makes a JVM discard
+/// compiled code.
 ///
-/// @param least the shortest time
-/// @param most the longest time. In between, the warm-up ends when the rates are level
+/// @param least the minimum duration of the warm-up
+/// @param most the maximum duration. Between the two limits, the warm-up ends when the rates have
+///   levelled off
 public record WarmUp(Duration least, Duration most) {
   public static final Duration LONGEST = Duration.ofMinutes(10);
 
   private static final Duration LAP = Duration.ofSeconds(10);
   private static final int MIN_LAPS = 3;
 
-  /// The rates are level if the rates of this many laps are hardly above the rates of the laps
-  /// before.
+  /// The number of laps that are compared with as many earlier laps. The rates have levelled off if
+  /// they are hardly higher in the later laps.
   private static final int WINDOW = 6;
 
   private static final double RISE = 1.03;
@@ -31,7 +33,9 @@ public record WarmUp(Duration least, Duration most) {
     return new WarmUp(time, time);
   }
 
-  /// @param table takes the rates
+  /// Runs the warm-up with a workload.
+  ///
+  /// @param table receives the rates of each lap
   public void run(Workload workload, Product system, Table table) throws Exception {
     var lap = Collections.min(List.of(LAP, most.dividedBy(MIN_LAPS)));
     long start = System.nanoTime();
@@ -53,6 +57,8 @@ public record WarmUp(Duration least, Duration most) {
     } while (elapsed.compareTo(most) < 0 && (elapsed.compareTo(least) < 0 || !isLevel(means)));
   }
 
+  /// Returns whether the rates have stopped rising.
+  ///
   /// @param means the mean rate of each lap so far
   static boolean isLevel(List<Double> means) {
     int end = means.size();

@@ -10,12 +10,13 @@ public interface Workload extends AutoCloseable {
   /// Writes the data and measures the rows, on a new cluster.
   void measureNew(Rows rows) throws Exception;
 
-  /// Writes the data quickly, instead of [#measureNew].
+  /// Writes the data quickly and without measuring. It is called instead of [#measureNew].
   void fill() throws Exception;
 
-  /// Sends all kinds of requests of the rows for about this time.
+  /// Runs one lap of the [WarmUp], which sends every kind of request that the rows use, for about
+  /// the given time.
   ///
-  /// @return some rates of that time, by name
+  /// @return some rates measured in that lap, by name
   Map<String, Double> lap(Duration duration) throws Exception;
 
   /// Measures the rows after a [WarmUp]. It may be repeated.

@@ -1,4 +1,4 @@
-/// The measurements, each on a running cluster.
+/// The benchmark's scenes, each of which measures a running cluster.
 @NullMarked
 package io.quorate.bench.scenes;
 

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// One of the compared systems: its processes on loopback, or on hosts of their own.
+/// A running cluster of one of the compared systems. Its processes run on loopback, or on hosts of
+/// their own.
 public final class Contender extends ConnectedCluster {
   /// The compared systems.
   public enum Product {
@@ -28,7 +29,8 @@ public final class Contender extends ConnectedCluster {
     ETCD_MLOCK("etcd-mlock", "etcd with mlock"),
     /// Another build of Quorate.
     BASELINE("baseline", "baseline"),
-    /// Only for small requests and locks: [ZooKeeper] starts it.
+    /// ZooKeeper, which is measured only with small requests and locks. The class [ZooKeeper]
+    /// starts its servers.
     ZOOKEEPER("zookeeper", "ZooKeeper");
 
     /// The name in options and data files.
@@ -61,6 +63,8 @@ public final class Contender extends ConnectedCluster {
     this(system, program, parent, NODES, false);
   }
 
+  /// Starts the given number of nodes on an empty directory.
+  ///
   /// @param hasTls whether clients and peers use mutual TLS
   public Contender(Product system, List<String> program, Path parent, int nodes, boolean hasTls)
       throws IOException {
@@ -129,13 +133,13 @@ public final class Contender extends ConnectedCluster {
         try (var in = Files.newInputStream(file)) {
           in.transferTo(OutputStream.nullOutputStream());
         } catch (NoSuchFileException e) {
-          // The node has just deleted it.
+          // The node has just deleted this file, so it is skipped.
         }
       }
     }
   }
 
-  /// Waits until there is a leader.
+  /// Waits until there is a leader, and returns a channel to it.
   public ManagedChannel leaderChannel() throws IOException, InterruptedException {
     return channel(awaitLeader());
   }

@@ -17,7 +17,7 @@ public interface Ensemble extends AutoCloseable {
 
   long[] pids();
 
-  /// Holds the data of all nodes.
+  /// Returns the directory that holds the data of all nodes.
   Path directory();
 
   /// Kills a node with SIGKILL.
@@ -31,12 +31,13 @@ public interface Ensemble extends AutoCloseable {
 
   /// Waits until all nodes serve, and one of them leads.
   ///
-  /// @return that node
+  /// @return the number of the leader
   default int awaitLeader() throws InterruptedException {
     return awaitLeader(Duration.ofSeconds(30));
   }
 
-  /// The same, for servers that need longer to start.
+  /// Waits up to the given time until all nodes serve and one leads, and returns the leader. This
+  /// is for servers that need longer to start.
   default int awaitLeader(Duration patience) throws InterruptedException {
     for (long end = System.nanoTime() + patience.toNanos();
         System.nanoTime() < end;
@@ -50,7 +51,8 @@ public interface Ensemble extends AutoCloseable {
     throw new IllegalStateException("%s have no leader; see target/bench".formatted(addresses()));
   }
 
-  /// Empty unless the node serves.
+  /// Returns the mode that a server reports to `srvr`, such as `leader`, or an empty string unless
+  /// it is serving.
   private static String mode(String address) {
     var url = URI.create("tcp://" + address);
     try (var socket = new Socket(url.getHost(), url.getPort())) {

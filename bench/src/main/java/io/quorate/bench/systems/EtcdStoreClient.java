@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// jetcd with its default settings. With several nodes, it balances its calls as etcd's Go client
-/// does.
+/// A [StoreClient] that uses jetcd with its default settings. With several nodes, it balances its
+/// calls as etcd's Go client does.
 final class EtcdStoreClient implements StoreClient {
   private static final int WATCH_SECONDS = 30;
   private static final GetOption SERIALIZABLE = GetOption.builder().withSerializable(true).build();

@@ -29,13 +29,15 @@ public interface Locker extends AutoCloseable {
   @Override
   void close();
 
-  /// Quorate's Java client.
+  /// A locker that uses Quorate's Java client.
   final class OfQuorate implements Locker {
     private final QuorateClient client;
     private final DistributedLock lock;
     private @Nullable HeldLock held;
 
-    /// @param first the node that it calls
+    /// Connects a locker for the lock `name` in the group `default`.
+    ///
+    /// @param first the index of the node that the locker calls
     public OfQuorate(List<String> addresses, int first, String name) {
       this(addresses, first, "default", name);
     }
@@ -65,7 +67,7 @@ public interface Locker extends AutoCloseable {
     }
   }
 
-  /// etcd's `Lock` service.
+  /// A locker that uses etcd's `Lock` service.
   final class OfEtcd implements Locker {
     private static final int TTL_SECONDS = 600;
 
@@ -99,7 +101,7 @@ public interface Locker extends AutoCloseable {
     }
   }
 
-  /// Curator on ZooKeeper.
+  /// A locker that uses Curator on ZooKeeper.
   final class OfCurator implements Locker {
     private final CuratorFramework client;
     private final InterProcessMutex mutex;

@@ -10,7 +10,7 @@ import io.quorate.client.QuorateClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Quorate's client with its default settings.
+/// A [StoreClient] that uses Quorate's Java client with its default settings.
 final class QuorateStoreClient implements StoreClient {
   private final QuorateClient client;
   private final AsyncClient linearizable;

@@ -32,12 +32,14 @@ public final class Security {
   private static final String PASSWORD = "secret";
   private static final String NODE = "node";
 
-  /// Its certificate names no user, so each call needs the token.
+  /// The name of the client certificate. No user has this name, so each call needs the token.
   private static final String CLIENT = "client";
 
   private final CertificateDirectory certificates;
 
-  /// @param directory gets new certificates
+  /// Creates the certificates for the nodes and the client.
+  ///
+  /// @param directory the directory that gets the new certificates
   Security(Path directory) throws IOException {
     certificates = CertificateDirectory.open(directory);
     var end = Instant.now().plus(Duration.ofDays(365));

@@ -12,7 +12,10 @@ public interface StoreClient extends AutoCloseable {
     return connect(system, address, "default");
   }
 
-  /// @param group only Quorate has groups
+  /// Connects a system's client to one node.
+  ///
+  /// @param group the group to call; it is ignored by systems other than Quorate, which have no
+  ///   groups
   static StoreClient connect(Product system, String address, String group) throws Exception {
     return switch (system) {
       case QUORATE, BASELINE -> new QuorateStoreClient(address, group);
@@ -37,15 +40,16 @@ public interface StoreClient extends AutoCloseable {
   /// Reads the node's own state, however old it is. The result is the length of the value.
   CompletableFuture<Integer> readLocal(String key);
 
-  /// The same, but it sees all writes that were completed before.
+  /// Reads a key so that the read sees all writes that were completed before. The result is the
+  /// length of the value.
   CompletableFuture<Integer> readUpToDate(String key);
 
-  /// Counts the children of a znode by listing them. Only ZooKeeper's client can.
+  /// Counts the children of a znode by listing them. Only ZooKeeper's client supports this.
   default CompletableFuture<Integer> children(String parent) {
     throw new UnsupportedOperationException("only znodes have children");
   }
 
-  /// Deletes a znode. Only ZooKeeper's client is asked to.
+  /// Deletes a znode. The benchmark calls this only for ZooKeeper's client.
   default CompletableFuture<?> delete(String key) {
     throw new UnsupportedOperationException("only znodes are deleted");
   }

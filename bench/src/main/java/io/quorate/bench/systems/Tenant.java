@@ -59,7 +59,7 @@ import java.util.function.Consumer;
 /// An application with a connection of its own. In Quorate it owns a group, and in a shared etcd a
 /// prefix. It uses the keys below its name in both.
 public final class Tenant implements AutoCloseable {
-  /// What [#fill] puts.
+  /// The number of objects that [#fill] puts. The next constant is their value.
   public static final int OBJECTS = 1_000;
 
   public static final ByteString OBJECT = random(3_000);
@@ -68,8 +68,8 @@ public final class Tenant implements AutoCloseable {
   private static final String PASSWORD = "secret";
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /// Each tenant has its own thread, so that a quiet one does not wait for the responses to a
-  /// flood.
+  /// The event loop of the tenant's connection. Each tenant has its own thread, so that a quiet
+  /// tenant does not wait for the responses to another's flood.
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("tenant", /* daemon= */ true), NioIoHandler.newFactory());
@@ -78,7 +78,7 @@ public final class Tenant implements AutoCloseable {
   private final ManagedChannel connection;
   private Channel channel;
 
-  /// It has not logged in yet.
+  /// Connects a tenant to a node, without logging in.
   public Tenant(String name, String address) {
     this.name = name;
     connection =
@@ -203,8 +203,8 @@ public final class Tenant implements AutoCloseable {
         PutRequest.newBuilder().setKey(key(suffix)).setValue(value).build());
   }
 
-  /// A write in a session that never acknowledges its answers, so the store has to keep them. Each
-  /// stored answer contains the previous value.
+  /// Puts a value in a session that never acknowledges its answers, so that the store has to keep
+  /// them. Each stored answer contains the previous value.
   public CompletableFuture<PutResponse> putNumbered(String session, int number, ByteString value) {
     var request = PutRequest.newBuilder().setKey(key("numbered")).setValue(value).setPrevKv(true);
     return call(
@@ -229,7 +229,8 @@ public final class Tenant implements AutoCloseable {
       try {
         leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
       } catch (StatusRuntimeException e) {
-        if (e.getStatus().getCode() != Status.Code.NOT_FOUND) { // it may have expired meanwhile
+        if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
+          // A lease that is not found is ignored, because it may have expired meanwhile.
           throw e;
         }
       }
@@ -259,7 +260,7 @@ public final class Tenant implements AutoCloseable {
         .setLimit(keys);
   }
 
-  /// Fails unless it gets that many keys.
+  /// Lists the tenant's first keys. The result fails unless exactly `keys` keys are returned.
   public CompletableFuture<Void> list(int keys) {
     return list(keys, PATIENCE);
   }
@@ -294,7 +295,7 @@ public final class Tenant implements AutoCloseable {
         LeaseGrantRequest.newBuilder().setTTL(seconds).build());
   }
 
-  /// Grants a lease, and returns what renews it once.
+  /// Grants a lease, and returns an action that renews it once.
   ///
   /// @param onLoss runs if the lease has expired, or if its stream has failed
   public Runnable lease(int seconds, Runnable onLoss) {

@@ -2,8 +2,8 @@ package io.quorate.bench.systems;
 
 import java.io.IOException;
 
-/// Lets a process run for 20 of each 200 ms, until it is closed. Unlike a cgroup, signals need no
-/// privileges.
+/// Lets a process run for only 20 ms of every 200 ms, until this object is closed. It uses signals,
+/// which need no privileges, unlike a cgroup.
 public final class Throttle implements AutoCloseable {
   private static final String SCRIPT =
       "trap 'kill -CONT $0; exit' TERM;"

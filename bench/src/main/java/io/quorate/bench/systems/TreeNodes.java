@@ -31,7 +31,7 @@ public final class TreeNodes implements Ensemble {
     }
   }
 
-  /// Starts them on an empty directory, and returns once the tree has a leader.
+  /// Starts the nodes on an empty directory, and returns once the tree has a leader.
   public TreeNodes(List<String> program, Path parent, int count)
       throws IOException, InterruptedException {
     nodes = new Nodes(program, Directories.recreate(parent.resolve(GROUP)), count);

@@ -26,7 +26,8 @@ public record Usage(long cpuMicros, long wakeUps, long residentBytes, long major
     long faults = 0;
     for (long pid : pids) {
       var proc = Path.of("/proc", Long.toString(pid));
-      // The fields after the process name, which is in brackets and may contain any character.
+      // The fields of `stat` are counted from the end of the process name, because the name is in
+      // brackets and may contain any character.
       var stat = Files.readString(proc.resolve("stat"));
       var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       ticks += Long.parseLong(fields[USER_TIME]) + Long.parseLong(fields[KERNEL_TIME]);

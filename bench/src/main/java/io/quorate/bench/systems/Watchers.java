@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the answers to the watches of a [Tenant]. A system that refuses or ends a watch does less
-/// work than the other, so that ends the measurement.
+/// Counts the answers to the watches of a [Tenant]. A system that refuses or ends a watch would do
+/// less work than the system that it is compared with, so a refused or ended watch aborts the
+/// measurement.
 public final class Watchers implements StreamObserver<WatchResponse> {
   private static final int PATIENCE_SECONDS = 120;
 

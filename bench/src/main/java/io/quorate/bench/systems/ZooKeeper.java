@@ -37,6 +37,8 @@ public final class ZooKeeper implements Ensemble {
     this(parent, nodes, _ -> "127.0.0.1");
   }
 
+  /// Starts servers at the given addresses, and returns once one of them leads.
+  ///
   /// @param hosts the address of each node, by its number from 1
   public ZooKeeper(Path parent, int nodes, IntFunction<String> hosts)
       throws IOException, InterruptedException {
@@ -75,7 +77,9 @@ public final class ZooKeeper implements Ensemble {
         .collect(Collectors.joining("\n"));
   }
 
-  /// @param node from 0
+  /// Returns the client address of a node.
+  ///
+  /// @param node the number of the node, counted from 0
   public String address(int node) {
     return hosts.apply(node + 1) + ":" + port(node + 1);
   }
@@ -133,8 +137,9 @@ public final class ZooKeeper implements Ensemble {
                     ProcessHandle.current().info().command().orElse("java"),
                     "-Xms1g",
                     "-Xmx%sg".formatted(heapGigabytes),
-                    "-XX:+UseSerialGC", // as Quorate: the nodes leave no core for a concurrent
-                    // collector
+                    // ZooKeeper gets the same collector as Quorate, because the nodes leave no core
+                    // for a concurrent collector.
+                    "-XX:+UseSerialGC",
                     "-XX:+UseCompactObjectHeaders",
                     "-cp",
                     System.getProperty("java.class.path"),

@@ -10,7 +10,7 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-/// ZooKeeper's client with its default settings.
+/// A [StoreClient] that uses ZooKeeper's client with its default settings.
 final class ZooKeeperStoreClient implements StoreClient {
   private static final int SESSION_MILLIS = 30_000;
   private static final int ANY_VERSION = -1;
@@ -52,8 +52,8 @@ final class ZooKeeperStoreClient implements StoreClient {
     return answer;
   }
 
-  /// A session's requests take effect in their order, so the read need not wait for the answer to
-  /// the sync. That saves a round trip.
+  /// Sends a `sync` and then a read. A session's requests take effect in their order, so the read
+  /// need not wait for the answer to the `sync`, which saves a round trip.
   @Override
   public CompletableFuture<Integer> readUpToDate(String key) {
     var synced = new CompletableFuture<Integer>();

@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Allows the loss of a disk only if every era keeps a quorum without it.
+/// Decides whether the simulated operator may destroy a node's disk. It may do so only if every era
+/// keeps a quorum without that node.
 ///
 /// A leader may propose an era just after the last answer of a node that is lost. So each era that
 /// a leader may still propose must keep its quorum too. In the worst such era, all lost members
@@ -43,7 +44,10 @@ final class DiskLosses {
     return more;
   }
 
-  /// @param least the number of lost members to assume in an era that names none yet
+  /// Returns whether each needed era keeps a quorum if the nodes in `gone` are lost and those in
+  /// `going` are removed.
+  ///
+  /// @param least the number of lost members to assume in an era that has no lost member yet
   private boolean keepsQuorums(Set<Long> gone, Set<Long> going, int least) {
     for (var era : checker.neededEras()) {
       long dead = Math.max(least, count(era.members(), gone::contains));

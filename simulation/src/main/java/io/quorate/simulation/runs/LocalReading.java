@@ -8,7 +8,7 @@ import io.quorate.simulation.world.SimulatedCluster;
 
 /// The random choices and the limits for a run with local reads.
 final class LocalReading {
-  /// The drift of clocks that local reads allow for.
+  /// The largest clock drift that local reads tolerate, in parts per million.
   private static final long MAX_DRIFT_PPM = 10_000;
 
   private LocalReading() {}
@@ -30,7 +30,8 @@ final class LocalReading {
         .forEach(cluster.calls::await);
   }
 
-  /// Limits the drift of a clock. Half of the drifting clocks are then at the limit.
+  /// Limits a planned clock drift to what local reads tolerate. Half of the drifting clocks are
+  /// then exactly at that limit.
   static Planned withinAssumption(Planned planned) {
     return planned.fault() instanceof Fault.ClockDrift(var affected, long ppm)
         ? new Planned(

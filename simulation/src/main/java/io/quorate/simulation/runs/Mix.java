@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class Mix {
   private static final long MILLISECOND = 1_000_000;
 
-  /// The group of the [KeyWorkload] if that does not use `default`.
+  /// The name of the group that the [KeyWorkload] uses when it does not use `default`.
   private static final String KEYS = "keys";
 
-  /// Message size in bytes if nodes are far apart. All undecided entries must then fit, because
-  /// phase 1 of Multi-Paxos needs a round trip per message.
+  /// The message size in bytes for runs whose nodes are far apart. All undecided entries must then
+  /// fit into one message, because phase 1 of Multi-Paxos needs a round trip per message.
   private static final long FAR_MESSAGE = 200_000;
 
   /// The share of runs with placement.
@@ -42,10 +42,10 @@ final class Mix {
 
   final List<Part> parts = new ArrayList<>();
 
-  /// Null without a [KeyWorkload].
+  /// The group that the [KeyWorkload] uses, or null if the run has no such workload.
   final @Nullable String groupOfKeys;
 
-  /// The first protocol of each group, in the order of their numbers.
+  /// The protocol with which each group starts, in the order of the groups' numbers.
   final SequencedMap<String, String> protocols = new LinkedHashMap<>();
 
   /// The group whose leader the faults target.
@@ -53,7 +53,7 @@ final class Mix {
 
   final World.Settings settings;
 
-  /// The number of hosts beside the founders.
+  /// The number of spare hosts, in addition to the hosts that found the cluster.
   final int spares;
 
   /// The number of founders that faults may destroy for good. In a run with changes of members it
@@ -63,18 +63,21 @@ final class Mix {
 
   final Operator.Habits habits;
 
-  /// Null without placement.
+  /// How the run uses placement, or null if it does not.
   final @Nullable Placing placing;
 
   /// The longest permanent one-way delay between nodes in nanoseconds.
   final long distance;
 
-  /// Null if all nodes are equally far apart. Regions are no workload, so [#parts] lacks them.
+  /// The regions of the nodes, or null if all nodes are equally far apart. Regions are not a
+  /// workload, so they are not listed in [#parts].
   final @Nullable Regions regions;
 
-  /// The typical duration of forced writes in nanoseconds; 0: fast disks.
+  /// The typical duration of a forced disk write in nanoseconds, or 0 if the disks are fast.
   final long flush;
 
+  /// Draws the cluster and the workloads for a plan.
+  ///
   /// @param mayChange false for a run without the checks that an [Operator] needs
   /// @param isForMachine whether a user's machine is the only workload
   Mix(Plan plan, Draw draw, boolean mayChange, boolean isForMachine) {
@@ -171,12 +174,13 @@ final class Mix {
         : options;
   }
 
-  /// Draws a duration: 0 in most runs, otherwise log-uniform up to this number of milliseconds.
+  /// Draws a duration that is 0 in most runs, and otherwise log-uniform up to `most` milliseconds.
   private static long sometimes(Draw draw, int most) {
     return draw.chance(0.15) ? (long) (draw.magnitude(1, most) * MILLISECOND) : 0;
   }
 
-  /// Time before the first fault, in which the cluster starts and gets its groups and root.
+  /// Returns the time before the first fault. During that time the cluster starts, and its groups
+  /// and the user `root` are created.
   long calm() {
     return protocols.size() == 1
         ? 2_000 * MILLISECOND

@@ -29,27 +29,29 @@ import org.jspecify.annotations.Nullable;
 /// Changes the members, protocols and options of a cluster at random, without waiting for earlier
 /// changes. It loses and replaces disks, and starts the nodes that the cluster waits for.
 ///
-/// It repeats no command but `Replace` and `MemberUpdate`, so every other change must finish by
-/// itself.
+/// The operator repeats no command except `Replace` and `MemberUpdate`, so every other change must
+/// finish by itself.
 final class Operator {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
   private static final String TEMPORARY = "temporary";
   private static final String RESTORED = "restored";
 
-  /// After this time without faults, no change may be left.
+  /// The time without faults within which all of the operator's changes must finish.
   private static final long REPAIR = 60 * SECOND;
 
-  /// With placement, a cluster of this size loses no member, so that replicas can still move.
+  /// In a run with placement, the operator removes no member from a cluster of at most this size,
+  /// so that replicas can still move.
   private static final int FEWEST_FOR_PLACEMENT = 4;
 
   /// What the operator of one run may do.
   ///
   /// @param autoJoin whether empty nodes join without a command
-  /// @param leases whether it sets leader leases; then no clock may jump
-  /// @param localReads whether it changes the delay of local reads; then no clock may jump either
-  /// @param quorums whether it sets quorum sizes; then it loses no disk
-  /// @param placing null if it leaves each group on all nodes
+  /// @param leases whether the operator sets leader leases; if so, no clock may jump
+  /// @param localReads whether the operator changes the delay of local reads; if so, no clock may
+  ///   jump
+  /// @param quorums whether the operator sets quorum sizes; if so, it destroys no disk
+  /// @param placing how the operator places groups, or null if it leaves each group on all nodes
   record Habits(
       boolean autoJoin,
       boolean leases,
@@ -130,7 +132,8 @@ final class Operator {
     }
   }
 
-  /// Gives commands until a time, and attends to the machines until the run ends.
+  /// Starts the operator. It gives random commands up to the time `until`, and switches hosts on
+  /// and off as needed until the run ends.
   void begin(long until) {
     long gap = (long) (draw.magnitude(100, 1_000) * MILLISECOND);
     var timeline = world.timeline();
@@ -138,7 +141,7 @@ final class Operator {
     timeline.repeat(timeline.now(), Long.MAX_VALUE, () -> draw.delay(SECOND / 3), this::attend);
   }
 
-  /// N5: all changes finish, and every member reports that.
+  /// Waits until all changes have finished and every member reports that, as invariant N5 requires.
   void awaitChanges() {
     long end = world.timeline().now() + REPAIR;
     var unfinished = "";
@@ -165,7 +168,7 @@ final class Operator {
     }
   }
 
-  /// Whether no call and no work on a machine is left.
+  /// Returns whether the operator has no open call and no work left to do on any host.
   private boolean isIdle() {
     return openCalls == 0
         && unreplaced.isEmpty()
@@ -189,7 +192,8 @@ final class Operator {
     return draw.pick(cluster.sites(Use.MEMBER));
   }
 
-  /// Counts a successful call, and runs an action after the event of the node that answered.
+  /// Schedules `action` for when a call has ended, and records the call in the coverage if it has
+  /// succeeded. The action runs after the current event of the node that answered.
   private void whenOver(String what, AdminCall<?> call, Runnable action) {
     openCalls++;
     call.whenOver(() ->
@@ -208,7 +212,7 @@ final class Operator {
     world.timeline().in(draw.delay(typical), action);
   }
 
-  // Members
+  // The commands below change the members of the cluster.
 
   private void add() {
     var spares = cluster.sites(Use.SPARE);
@@ -309,7 +313,7 @@ final class Operator {
         });
   }
 
-  // Disks
+  // The commands below destroy and replace disks.
 
   private void loseDisk() {
     var site = anyMember();
@@ -372,7 +376,7 @@ final class Operator {
             .noneMatch(node -> node.getId() == id && node.getStage() == NodeState.Stage.LEAVING);
   }
 
-  // Groups
+  // The commands below change groups.
 
   private void switchGroup() {
     var group = draw.pick(cluster.groups());
@@ -435,7 +439,7 @@ final class Operator {
         .anyMatch(store -> !store.groups().restores().pending().isEmpty());
   }
 
-  // Placement
+  // The commands below change the placement of replicas.
 
   private void setReplicas(int replicas) {
     var group = draw.pick(cluster.groups());
@@ -486,9 +490,10 @@ final class Operator {
     }
   }
 
-  // Machines
+  // The methods below switch hosts on and off.
 
-  /// Asks any node for its list, and starts the nodes that it waits for.
+  /// Asks a random member for the list of members and changes, and starts the nodes that the
+  /// cluster is waiting for.
   private void attend() {
     for (var site : cluster.sites(Use.RETIRED)) {
       if (!isOver && draw.chance(0.1)) {

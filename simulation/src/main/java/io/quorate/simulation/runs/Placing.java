@@ -16,10 +16,11 @@ import java.util.TreeMap;
 record Placing(boolean isRedundant, long deadAfter, Map<String, Integer> replicas) {
   private static final long MILLISECOND = 1_000_000;
 
-  /// Longer than a run.
+  /// A timeout for dead nodes that is longer than a run, so that no node is ever declared dead.
   private static final long NEVER_DEAD = 3_600_000 * MILLISECOND;
 
-  /// For this time, a cluster at rest must not move a replica.
+  /// Returns how long the run watches a cluster at rest, which must not move a replica during that
+  /// time.
   long restNanos() {
     return (deadAfter == NEVER_DEAD ? 0 : deadAfter) + 2_000 * MILLISECOND;
   }

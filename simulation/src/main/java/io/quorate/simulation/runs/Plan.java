@@ -11,7 +11,7 @@ import java.util.function.IntPredicate;
 /// The parameters of a run. The seed draws all the rest.
 ///
 /// @param protocol the protocol with which the group in focus begins
-/// @param nodes number of founders; 0: drawn by the seed, usually 3
+/// @param nodes the number of founders, or 0 to let the seed draw it (usually 3)
 /// @param faults duration of the fault phase in nanoseconds
 /// @param kept numbers of the drawn faults that are applied
 /// @param required what the run contains even if the seed does not draw it
@@ -38,7 +38,8 @@ public record Plan(
     MACHINES,
     /// Clients of ZooKeeper.
     TREES,
-    /// Groups on some of the nodes, in three zones. It includes [#CHANGES].
+    /// Placement of groups on subsets of the nodes, in three zones. This feature includes
+    /// [#CHANGES].
     PLACEMENT,
     /// Nodes in regions, with different distances between them.
     REGIONS,
@@ -49,7 +50,7 @@ public record Plan(
     /// run.
     ARCHIVE;
 
-    /// The option of `quorate sim` that requires it.
+    /// Returns the option of `quorate sim` that forces this feature into a run.
     public String option() {
       return "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

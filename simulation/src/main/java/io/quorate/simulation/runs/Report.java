@@ -21,10 +21,12 @@ public record Report(
     long decided,
     Workload.Counts calls) {
 
-  /// @param invariant its id, as docs/internals/testing.md lists it
+  /// A violation of an invariant that a run has found.
+  ///
+  /// @param invariant the id of the invariant, as docs/internals/testing.md lists it
   /// @param what description of the violation
-  /// @param at virtual nanoseconds
-  /// @param cluster a line per node
+  /// @param at the virtual time of the violation in nanoseconds
+  /// @param cluster the state of the cluster, with one line per node
   public record Violation(
       String invariant, String what, long at, String cluster, Throwable cause) {}
 }

@@ -18,7 +18,9 @@ public final class Shrinking {
     this.runsLeft = runs;
   }
 
-  /// @param runs maximum number of runs
+  /// Shrinks the set of faults of a failed run.
+  ///
+  /// @param runs the maximum number of runs to try
   /// @return the numbers of the remaining faults
   public static List<Integer> of(Report failed, int runs) {
     var violation = failed.violation();
@@ -53,7 +55,8 @@ public final class Shrinking {
     return left.size() == 1 && fails(List.of()) ? List.of() : left;
   }
 
-  /// Removes one of the parts if the run still fails without it.
+  /// Splits the faults into `parts` slices, and returns them without the first slice that is not
+  /// needed to make the run fail. Returns null if every slice is needed.
   private @Nullable List<Integer> without(List<Integer> faults, int parts) {
     for (int part = 0; part < parts; part++) {
       int from = faults.size() * part / parts;

@@ -61,10 +61,10 @@ public final class Simulation {
 
   /// The checks of a run.
   public enum Checks {
-    /// All invariants at every step, the client history, and the final state.
+    /// Checks all invariants at every step, the client history, and the final state.
     ALL,
-    /// Only the client history and the final state, independent of the protocol. The seed draws no
-    /// changes.
+    /// Checks only the client history and the final state, which do not depend on the protocol. In
+    /// this mode, the seed draws no changes of members or protocols.
     HISTORY
   }
 
@@ -78,10 +78,13 @@ public final class Simulation {
   private final BorderFaults borders;
   private final List<Workload> workloads = new ArrayList<>();
 
-  /// Null without changes.
+  /// The operator who changes members and protocols, or null in a run without such changes.
   private final @Nullable Operator operator;
 
-  /// @param machine the only workload; null if the seed draws them
+  /// Sets up a run.
+  ///
+  /// @param machine a user's machine that is the only workload, or null if the seed draws the
+  ///   workloads
   private Simulation(
       Plan plan, Trace trace, Checks checks, @Nullable MachineHistory<?, ?, ?> machine) {
     this.plan = plan;
@@ -256,8 +259,8 @@ public final class Simulation {
     awaitChanges();
     world.keepLeaders();
     if (cluster.groups().size() > 1) {
-      // This wait is needed because a node may be unable to open the other groups until `default`
-      // has a leader.
+      // The run waits for all groups to start, because a node may be unable to open the other
+      // groups until `default` has a leader.
       world.runUntil(cluster::hasBegunEverywhere, STEP, Profile.LEADER_WITHIN + SECOND);
     }
     var awaitedImage = new TreeSet<Integer>();
@@ -272,14 +275,14 @@ public final class Simulation {
       world.runUntil(() -> world.leaderOf(number) != null, STEP, REPAIR);
     }
     checkLeaders("four election timeouts after the faults");
-    world.keepLeaders(); // also on nodes that had not started before
+    world.keepLeaders(); // also on nodes that have only now started
     world.runUntil(() -> cluster.isCaughtUp() && cluster.isFit(), STEP, REPAIR);
   }
 
   private void finish() {
     var terms = cluster.checker.highestTerms();
     workloads.forEach(Workload::finish);
-    awaitChanges(); // a late command may have taken effect
+    awaitChanges(); // a late command of the operator may have taken effect
     checkTermsStay(terms);
     checkLeaders("at the end");
     cluster.checkEqual();

@@ -9,20 +9,23 @@ import io.quorate.store.KvStore;
 import java.util.List;
 import java.util.Objects;
 
-/// Checks what the nodes of a cluster at rest have counted.
+/// Checks the accounting of disk space and memory on the nodes of a cluster at rest.
 public final class Accounts {
   private static final long SECOND = 1_000_000_000;
 
-  /// What a store takes beside its versions: the directory, sessions and users.
+  /// The disk space that a store takes in addition to the versions of its keys: the directory,
+  /// sessions and users.
   private static final long CONSTANT_BYTES = 24 << 10;
 
-  /// A client may vanish without cancelling its watch. The node keeps the history for that watch
-  /// for 60 seconds (`HistoryKeeper.MAX_STALLED_SECONDS`), and can only then reclaim its space.
+  /// The time within which dead space must be reclaimed. A client may vanish without cancelling its
+  /// watch. The node keeps the history for that watch for 60 seconds
+  /// (`HistoryKeeper.MAX_STALLED_SECONDS`), and can only then reclaim its space.
   private static final long TIDY_WITHIN = (60 + 20) * SECOND;
 
   private Accounts() {}
 
-  /// F4: each counted size equals a recount, and the memory of clients is within its limit.
+  /// Checks that each counted size equals a recount, and that the memory held for clients is within
+  /// its limit (F4).
   public static void checkSums(SimulatedCluster cluster) {
     cluster.world.runUntil(() -> areFlushed(cluster), SECOND / 100, SECOND);
     for (var host : cluster.members()) {
@@ -41,8 +44,8 @@ public final class Accounts {
     }
   }
 
-  /// F4: once its clients have gone, a node holds nothing for them. It ends all streams, so it must
-  /// be the last trial.
+  /// Checks that a node holds no memory for its clients once they have gone (F4). This check ends
+  /// all streams, so it must be the last trial.
   public static void checkBalance(SimulatedCluster cluster) {
     for (var host : cluster.members()) {
       var root = cluster.machines.accounts(host).root();
@@ -62,7 +65,8 @@ public final class Accounts {
 
   static void checkClientMemory(SimulatedCluster cluster, SimulatedHost host) {
     long held = cluster.machines.accounts(host).bytes();
-    // The margin is needed because a stream may send one response beyond the limit.
+    // The limit on client memory is checked with a margin, because a stream may send one response
+    // beyond the limit.
     check(
         held <= SimulatedStores.CLIENT_BYTES + (1 << 20),
         "F4",
@@ -75,7 +79,8 @@ public final class Accounts {
     return allStores(cluster).stream().allMatch(KvStore::isFlushed);
   }
 
-  /// F5: soon each store takes at most twice its counted size and a constant.
+  /// Checks that the disk usage of each store soon falls to at most twice its counted size plus a
+  /// constant (F5).
   public static void checkDeadSpace(SimulatedCluster cluster) {
     check(
         cluster.world.runUntil(

@@ -22,8 +22,8 @@ public final class DistanceTrial {
   /// of up to 2 ms, and a call's path may contain two such distances.
   private static final long SLACK = 5 * MILLISECOND;
 
-  /// The bytes that a node may have proposed and not applied, and so the most that links must
-  /// drain.
+  /// The most bytes that a node may have proposed but not yet applied. This is therefore also the
+  /// most that the links must drain after an overload.
   private static final long IN_FLIGHT_BYTES = 5 << 20;
 
   private DistanceTrial() {}

@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// N10: a client takes fencing tokens from a group that is restored or recovered. No token repeats,
-/// those of a later history are higher, and a watch that resumes after a lost token ends as
-/// compacted.
+/// A client that takes fencing tokens from a group that is restored or recovered. It checks
+/// invariant N10: no token repeats, the tokens of a later history are higher, and a watch that
+/// resumes after a lost token ends as compacted.
 final class FencedClient {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -81,7 +81,7 @@ final class FencedClient {
   /// Checks the watches of a healthy cluster that has given out a token since the restore.
   ///
   /// @param kept a token that the restored data contain
-  /// @param lost a token that they lack
+  /// @param lost a token that the restored data lack
   void checkWatches(SimulatedCluster cluster, Site at, long kept, long lost) {
     var resumed = watch(cluster, at, lost + 1);
     check(

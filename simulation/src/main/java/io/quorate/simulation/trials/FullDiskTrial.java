@@ -13,28 +13,31 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import java.util.function.Function;
 
-/// Puts fill one disk, or all of them. One full disk must not stop the puts (F1). The operator then
-/// deletes the keys and compacts, as the manual advises, and each node must return by itself (F6).
+/// Fills one node's disk, or all disks, with puts. One full disk must not stop the puts (F1). The
+/// operator then deletes the keys and compacts, as the manual advises, and each node must return by
+/// itself (F6).
 public final class FullDiskTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
 
-  /// The free space at the start. It is more than 1.5 times the reserve.
+  /// The free space of a victim's disk at the start of the trial. It is more than 1.5 times the
+  /// reserve.
   private static final long FREE_BYTES = 3 << 20;
 
-  /// All puts together would not fit into [#FREE_BYTES].
+  /// The number of puts, chosen so that together they do not fit into [#FREE_BYTES].
   private static final int PUTS = 320;
 
   private static final int PUT_BYTES = 10_000;
   private static final String PREFIX = "filler/";
 
-  /// The time for a call of the operator, with its retries.
+  /// The time limit for a call of the operator, including its retries.
   private static final long CALL_NANOS = 15 * SECOND;
 
   private static final long CATCH_UP_NANOS = 10 * SECOND;
   private static final long RETURN_NANOS = 60 * SECOND;
 
-  /// Where the bytes of a put are. Each change of a key stores that key again, even its delete.
+  /// Whether the bulk of a put's bytes is in its key or in its value. The difference matters
+  /// because each change of a key, even a delete, stores that key again.
   public enum Bulk {
     KEY,
     VALUE
@@ -49,9 +52,10 @@ public final class FullDiskTrial {
     this.world = cluster.world;
   }
 
-  /// Draws the group, the disks and the keys. It does nothing if a quota would end the puts first.
-  /// Nor does it run at a low feature level, at which F1 and F6 do not hold. A cluster stays at
-  /// such a level if a founder has lost its disk before it has reported its version.
+  /// Runs the trial with a random group, random disks and a random shape of keys. The trial is
+  /// skipped if a quota would stop the puts first, and at a low feature level, at which F1 and F6
+  /// do not hold. A cluster stays at such a level if a founder has lost its disk before it has
+  /// reported its version.
   public void run(Draw draw) {
     if (!cluster.machines.hasQuota() && handlesFullDisks()) {
       var sites = Subjects.sites(cluster);
@@ -67,7 +71,9 @@ public final class FullDiskTrial {
         .anyMatch(store -> FeatureLevel.FULL_DISKS.isReachedAt(store.featureLevel()));
   }
 
-  /// @param victims the nodes with small disks
+  /// Runs the trial in the given group.
+  ///
+  /// @param victims the nodes whose disks have little free space
   public void run(String group, List<Site> victims, Bulk bulk) {
     world.coverage().record(victims.size() == 1 ? "one disk fills" : "all disks fill");
     boolean mustGoOn = victims.size() == 1 && cluster.hasSpareNode();
@@ -89,8 +95,9 @@ public final class FullDiskTrial {
     ends.forEach(Runnable::run);
   }
 
-  /// A group refuses puts while a voter with room catches up, and over long round trips one may
-  /// fall behind the puts. So a refusal counts only if it lasts.
+  /// Puts keys until they are refused or all are written. A group refuses puts while a voter with
+  /// free space catches up, and over long round trips a voter may fall behind the puts. A refusal
+  /// therefore counts only if it lasts.
   ///
   /// @param mayPause whether to try again after a refusal
   /// @return whether puts are refused for lack of space
@@ -127,7 +134,8 @@ public final class FullDiskTrial {
     check(false, "F6", "group %s takes no compaction", group);
   }
 
-  /// The node for the next call. As a client does, the trial moves on after a failure.
+  /// Returns the node for the next call. Like a client, the trial moves on to another node after a
+  /// failure.
   private Site serving() {
     var sites = Subjects.sites(cluster);
     return sites.get(failures % sites.size());
@@ -152,7 +160,8 @@ public final class FullDiskTrial {
     }
   }
 
-  /// Describes a sign that some node is not back in service; empty if all are.
+  /// Describes why some node is not yet back in service, or returns an empty string if all nodes
+  /// are.
   private String obstacle(List<Site> victims) {
     for (var site : victims) {
       if (!hasRoom(site)) {
@@ -168,9 +177,10 @@ public final class FullDiskTrial {
     return !cluster.isFit() ? "a replica is unfit" : !cluster.isCaughtUp() ? "a replica lags" : "";
   }
 
-  /// A frame that is larger than a segment extends its file, and an idle journal keeps its last
-  /// files. Simulated segments are so small that one frame of a catch-up can take the margin of
-  /// [#FREE_BYTES], so those extensions do not count.
+  /// Returns whether a node's disk has enough room again, not counting the bytes by which journal
+  /// files exceed the segment size. A frame that is larger than a segment extends its file, and an
+  /// idle journal keeps its last files. Simulated segments are so small that one frame of a
+  /// catch-up could use up the margin of [#FREE_BYTES].
   private boolean hasRoom(Site site) {
     var node = site.host.node();
     long extensions = site.host.disk().bytesBeyond("journal", world.segmentBytes());

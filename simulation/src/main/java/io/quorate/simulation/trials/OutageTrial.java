@@ -11,21 +11,21 @@ import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 
-/// F1: while one node hangs, is cut off or has a full disk, and readers stall, the other nodes
-/// serve all groups. That node refuses its calls at once, and ends its watches.
+/// Checks that while one node hangs, is cut off or has a full disk, and readers stall, the other
+/// nodes serve all groups (F1). The faulty node must refuse its calls at once, and end its watches.
 public final class OutageTrial {
   private static final long SECOND = 1_000_000_000;
 
   /// The time within which the nodes must have noticed the fault.
   private static final long NOTICE_NANOS = 8 * SECOND;
 
-  /// The time for a call, which is less than the timeout of a node.
+  /// The time within which a call must end. It is less than a node's own timeout for calls.
   private static final long CALL_NANOS = 4 * SECOND;
 
-  /// Free space within the reserve of a crowded disk.
+  /// An amount of free disk space that is so small that it lies within the node's reserve.
   private static final long IN_RESERVE = 1 << 20;
 
-  /// What happens to the node.
+  /// The kinds of outage that the trial inflicts on one node.
   public enum Outage {
     DISK_HANGS,
     STORAGE_HANGS,
@@ -45,7 +45,8 @@ public final class OutageTrial {
     this.groups = Subjects.groups(cluster);
   }
 
-  /// Draws the node and its fault. It does nothing if some group needs each of its voters.
+  /// Runs the trial with a random node and a random outage. The trial is skipped if some group
+  /// cannot spare any of its voters.
   public void run() {
     if (cluster.hasSpareNode()) {
       run(draw.pick(Subjects.sites(cluster)), draw.pick(List.of(Outage.values())));
@@ -69,7 +70,7 @@ public final class OutageTrial {
     long end = world.timeline().now() + NOTICE_NANOS + CALL_NANOS;
     strike(victim, outage);
     for (long time = 0; time < NOTICE_NANOS; time += SECOND / 4) {
-      var value = "x".repeat(2_000); // a storage is missed only when the memtables are full
+      var value = "x".repeat(2_000); // a hung storage is noticed only when the memtables are full
       groups.forEach(group -> cluster.calls.put(draw.pick(others), group, "trial", value));
       world.run(SECOND / 4);
     }

@@ -15,10 +15,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A placed group loses two of its three voters, and is recovered. When those voters return, no
-/// write that any node acknowledges is lost, and the writes that the survivor had applied stay
-/// (N9). That also holds if they start before their links to the other nodes are back. A
-/// [FencedClient] checks that no fencing token repeats or goes back (N10).
+/// Checks the recovery of a placed group that has lost two of its three voters. When those voters
+/// return, no write that any node acknowledges is lost, and the writes that the survivor had
+/// applied stay (N9). That also holds if they start before their links to the other nodes are back.
+/// A [FencedClient] checks that no fencing token repeats or goes back (N10).
 public final class RecoveryTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -39,7 +39,7 @@ public final class RecoveryTrial {
     this.draw = draw;
   }
 
-  /// It does nothing unless `default` can lose two voters.
+  /// Runs the trial, provided that the group `default` can lose two voters.
   public void run() {
     var ofDefault = cluster.checker.era(Node.DEFAULT_GROUP);
     if (ofDefault.voters().size() < 5 || ofDefault.options().deciding() != 0) {
@@ -58,7 +58,7 @@ public final class RecoveryTrial {
     var survivor = voters.remove(draw.below(voters.size()));
     var client = new FencedClient(GROUP);
     long kept = client.take(cluster, 0, survivor);
-    world.run(SECOND / 2); // until the survivor has applied it
+    world.run(SECOND / 2); // until the survivor has applied the token's put
     var cuts = cut(List.of(survivor), voters);
     voters.forEach(site -> client.ask(cluster, 0, site));
     world.run(SECOND / 10);
@@ -106,7 +106,9 @@ public final class RecoveryTrial {
         .toList();
   }
 
-  /// @return actions that mend the links
+  /// Cuts all links between two sets of nodes, in both directions.
+  ///
+  /// @return actions that restore the links
   private List<Runnable> cut(List<Site> these, List<Site> others) {
     var mendings = new ArrayList<Runnable>();
     for (var one : these) {
@@ -118,7 +120,7 @@ public final class RecoveryTrial {
     return mendings;
   }
 
-  /// The old voters start, and reach only each other.
+  /// Restarts the old voters so that they reach only each other, and sends writes to them.
   private void startApart(List<Site> old, List<Site> others) {
     world.coverage().record("old voters start apart");
     cut(old, others);
@@ -140,7 +142,8 @@ public final class RecoveryTrial {
     }
   }
 
-  /// The old voters reach all nodes at once, but catch up with `default` late.
+  /// Restarts the old voters so that they reach all nodes at once, but catch up with the group
+  /// `default` late.
   private void bringBack(List<Site> old) {
     world.network().heal();
     old.forEach(site -> site.host.switchOn());

@@ -25,9 +25,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// One backup is restored twice, while faults strike and a [FencedClient] checks that no fencing
-/// token repeats or goes back (N10). The trial replaces either a group or the whole cluster, so it
-/// has clusters of its own.
+/// Restores one backup twice, while faults strike and a [FencedClient] checks that no fencing token
+/// repeats or goes back (N10). The trial replaces either a group or the whole cluster, so it has
+/// clusters of its own.
 public final class RestoreTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -41,7 +41,8 @@ public final class RestoreTrial {
   private final FencedClient client;
   private SimulatedCluster cluster;
 
-  /// The number of clusters before the present one, and the time for which they have run.
+  /// The number of clusters that the trial has run before the present one. The next field is the
+  /// time for which they have run.
   private int generation;
 
   private long elapsed;
@@ -58,7 +59,9 @@ public final class RestoreTrial {
     run(draw, protocol, draw.pick(GROUPS));
   }
 
-  /// @param group `default` to replace the cluster, or `orders`
+  /// Runs the trial for the given group.
+  ///
+  /// @param group `default` to replace the whole cluster, or `orders` to replace only that group
   public static void run(Draw draw, Protocol protocol, String group) {
     try {
       new RestoreTrial(draw, protocol, group).run();
@@ -129,7 +132,8 @@ public final class RestoreTrial {
     runWithFaults();
   }
 
-  /// A restore that the faults have ended is repeated.
+  /// Restores the group from the backup while faults strike. If the faults abort the restore, it is
+  /// repeated without them.
   private void restoreGroup(Bytes backup, long highest) throws MalformedException {
     var upload = upload(backup, highest);
     runWithFaults();

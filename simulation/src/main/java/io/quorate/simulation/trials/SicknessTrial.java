@@ -22,30 +22,34 @@ public final class SicknessTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
 
-  /// The time in which a sick node must have lost its groups.
+  /// The time within which a sick node must have lost the leadership of its groups.
   private static final long LEAVE_NANOS = 10 * SECOND;
 
-  /// The time in which the other nodes spread these groups among themselves.
+  /// The time within which the healthy nodes must spread the sick node's leaderships among
+  /// themselves.
   private static final long SPREAD_NANOS = 15 * SECOND;
 
-  /// Longer than the first pause after which a node that has recovered gets groups back.
+  /// The time for which the trial watches that no term changes. It is longer than the first pause
+  /// after which a node that has recovered gets leaderships back.
   private static final long REST_NANOS = 70 * SECOND;
 
   private static final long HEALTHY_PUT_NANOS = 25 * MILLISECOND;
 
-  /// What happens to a node.
+  /// The ways in which the trial makes a node sick.
   public enum Sickness {
     SILENT_HOST,
     SLOW_CPU,
     SLOW_DISK,
     SLOW_LINKS,
     LOSSY_LINKS,
-    /// It cannot send to one other node.
+    /// The sick node cannot send to one other node.
     CUT_OUT,
-    /// It cannot receive from one other node.
+    /// The sick node cannot receive from one other node.
     CUT_IN;
 
-    /// @param other the node to which a link is cut
+    /// Inflicts this sickness on the host `sick`.
+    ///
+    /// @param other the node at the other end, if the sickness cuts a single link
     public void strike(World world, SimulatedHost sick, SimulatedHost other) {
       var network = world.network();
       switch (this) {
@@ -115,8 +119,9 @@ public final class SicknessTrial {
     check(later.equals(terms), "G2", "%s, the terms grow from %s to %s", setting, terms, later);
   }
 
-  /// Unlike TCP, the simulated network may deliver a decision before its entry, and that put waits
-  /// for a heartbeat. So a slow put is excused if all puts are fast for the next half second.
+  /// Returns whether puts to a group are fast. Unlike TCP, the simulated network may deliver a
+  /// decision before its entry, and the affected put then waits for a heartbeat. One slow put is
+  /// therefore excused if all puts are fast for the next half second.
   private boolean isHealthy(Site at, String group) {
     if (isPutFast(at, group)) {
       return true;

@@ -65,12 +65,12 @@ public final class StalledReader implements StreamRpc.Responses {
     });
   }
 
-  /// Null while the stream is open.
+  /// Returns the status with which the stream has ended, or null while it is open.
   public @Nullable RpcError end() {
     return end;
   }
 
-  /// The size of the responses that its node has sent.
+  /// Returns the total size of the responses that the node has sent to this reader.
   public long bytes() {
     return bytes;
   }

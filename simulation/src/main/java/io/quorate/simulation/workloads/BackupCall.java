@@ -38,7 +38,9 @@ public final class BackupCall implements StreamRpc.Responses {
   private final Consumer<Map<String, RangeResponse>> then;
   private final Consumer<String> failed;
 
-  /// @param then takes all keys of each restored group
+  /// Creates the receiver of one backup.
+  ///
+  /// @param then receives all keys of each restored group
   public BackupCall(Consumer<Map<String, RangeResponse>> then, Consumer<String> failed) {
     this.then = then;
     this.failed = failed;

@@ -13,20 +13,20 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// A request that a node accepts for its size, and that costs as much as possible. Tests send the
-/// same ones to simulated and to real nodes.
+/// A request that is just small enough for a node to accept, and that costs as much work as
+/// possible. Tests send the same requests to simulated and to real nodes.
 ///
-/// @param shape what makes it heavy
+/// @param shape a description of what makes the request expensive
 public record HeavyRequest(MethodDescriptor method, String shape, Bytes encoded) {
-  /// The keys of valid transactions begin with this.
+  /// The prefix of all keys in the heavy transactions that are valid.
   public static final String PREFIX = "user/";
 
   private static final int BYTES = 900_000;
 
-  /// Just within the limit for the parts of a request.
+  /// A number of parts that is just within the limit for one request.
   private static final int PARTS = 49_000;
 
-  /// No request has a field with this number, or a higher one.
+  /// A protobuf field number that is higher than any that a request uses.
   private static final int UNKNOWN_FIELD = 100;
 
   /// The heavy requests of all methods. Each method's requests are built when they are needed.
@@ -38,7 +38,7 @@ public record HeavyRequest(MethodDescriptor method, String shape, Bytes encoded)
         .flatMap(schema -> of(schema.getMethodDescriptor()).stream());
   }
 
-  /// The full name, such as `etcdserverpb.KV/Put`.
+  /// Returns the full name of the request's method, such as `etcdserverpb.KV/Put`.
   public String methodName() {
     return method.getService().getFullName() + "/" + method.getName();
   }
@@ -66,7 +66,9 @@ public record HeavyRequest(MethodDescriptor method, String shape, Bytes encoded)
     return all;
   }
 
-  /// @param wrap makes a request of an encoded message of the last type
+  /// Adds heavy requests for each field of the last message type in `path`.
+  ///
+  /// @param wrap turns an encoded message of that type into a whole request
   private static void addFields(
       MethodDescriptor method,
       List<Descriptor> path,

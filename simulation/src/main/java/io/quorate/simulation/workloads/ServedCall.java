@@ -92,7 +92,7 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
     return isReady;
   }
 
-  /// The client reads no further responses.
+  /// Simulates a client that reads no further responses.
   public void stopReading() {
     isReady = false;
   }

@@ -16,7 +16,7 @@ import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A call of `Watch` at one run of a node.
+/// A `Watch` stream to one node. It does not outlive a restart of that node.
 public abstract class WatchCall implements StreamRpc.Responses {
   public final SimulatedHost host;
   public boolean ready = true;

@@ -1,7 +1,7 @@
 package io.quorate.simulation.workloads;
 
 /// Clients of a simulated cluster, and the checks of what they observe. A run calls the methods in
-/// this order.
+/// the order in which they are declared.
 public interface Workload {
   /// What the clients have achieved.
   ///
@@ -21,7 +21,7 @@ public interface Workload {
     }
   }
 
-  /// Writes what the clients expect to find. No fault has struck yet.
+  /// Writes the initial data that the clients expect to find. It is called before the first fault.
   default void prepare() {}
 
   /// Makes calls from now until the faults end.
@@ -30,7 +30,8 @@ public interface Workload {
   /// Lets the calls end on the healed cluster, and checks the history.
   void finish();
 
-  /// Strikes faults of its own. All other checks of the run are over.
+  /// Runs an optional trial, in which the workload injects faults of its own. It is called after
+  /// all other checks of the run.
   default void runTrial() {}
 
   default Counts counts() {

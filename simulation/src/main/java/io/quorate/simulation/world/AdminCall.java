@@ -80,12 +80,14 @@ public final class AdminCall<T> implements Rpc.Reply {
     return isOver && response == null && code == Code.UNAVAILABLE.number();
   }
 
-  /// Empty unless the call has failed.
+  /// Returns the error message of the call, or an empty string unless the call has failed.
   public String error() {
     return error;
   }
 
-  /// @throws ViolationException if there is none
+  /// Returns the response of the call.
+  ///
+  /// @throws ViolationException if the call has no response
   public T response() {
     if (response == null) {
       throw new ViolationException("C16", "a call on a healthy cluster ends with: " + this);

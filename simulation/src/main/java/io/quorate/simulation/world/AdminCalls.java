@@ -48,7 +48,7 @@ import java.util.function.Supplier;
 public final class AdminCalls {
   private static final long MILLISECOND = 1_000_000;
 
-  /// Longer than a node waits for a change.
+  /// The timeout of an operator's call. It is longer than a node waits for a change.
   private static final long TIMEOUT = 35_000 * MILLISECOND;
 
   private final World world;
@@ -106,7 +106,9 @@ public final class AdminCalls {
     return create(at, name, protocol, 0);
   }
 
-  /// @param replicas 0 for a group that is not placed
+  /// Creates a group.
+  ///
+  /// @param replicas the number of replicas, or 0 for a group that is not placed
   public AdminCall<CreateGroupResponse> create(
       Site at, String name, String protocol, int replicas) {
     var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol);
@@ -152,7 +154,9 @@ public final class AdminCalls {
     return call(at, group, "etcdserverpb.KV/Put", request, PutResponse.parser());
   }
 
-  /// @param prefix ends with a slash
+  /// Deletes all keys of a group that begin with a prefix.
+  ///
+  /// @param prefix the prefix, which must end with a slash
   public AdminCall<DeleteRangeResponse> deletePrefix(Site at, String group, String prefix) {
     var request =
         DeleteRangeRequest.newBuilder()
@@ -186,7 +190,8 @@ public final class AdminCalls {
     return call(at, GroupEntry.DEFAULT, method, request, parser);
   }
 
-  /// The call fails at once if the node does not serve, or when it crashes.
+  /// Starts a call at the node of a site. The call fails at once if the node is not serving, or as
+  /// soon as the node crashes.
   public <T> AdminCall<T> call(
       Site at, String group, String method, Message.Builder request, Parser<T> parser) {
     var call = new AdminCall<>(parser);
@@ -208,7 +213,7 @@ public final class AdminCalls {
 
   /// Runs the world until a call has ended.
   ///
-  /// @throws ViolationException if it fails
+  /// @throws ViolationException if the call fails
   public <T> T await(AdminCall<T> call) {
     world.runUntil(call::isOver, MILLISECOND, TIMEOUT);
     return call.response();

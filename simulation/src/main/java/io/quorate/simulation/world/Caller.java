@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// Calls nodes for clients. A node that is down or crashes never answers.
+/// Delivers the calls of simulated clients to nodes. A node that is down or crashes never answers.
 ///
-/// @param stamp adds what this client sends with each call
+/// @param stamp adds the metadata that this client sends with each call
 public record Caller(SimulatedStores machines, UnaryOperator<Rpc.Metadata> stamp) {
   public Caller(SimulatedStores machines) {
     this(machines, metadata -> metadata);
@@ -38,7 +38,9 @@ public record Caller(SimulatedStores machines, UnaryOperator<Rpc.Metadata> stamp
     call(host, "etcdserverpb." + method, Rpc.Metadata.NONE, request, Rpc.Reply.of(then, _ -> {}));
   }
 
-  /// @param method the full name
+  /// Calls a unary method at a node, unless the node takes no calls.
+  ///
+  /// @param method the full name of the method
   public void call(
       SimulatedHost host,
       String method,
@@ -50,7 +52,7 @@ public record Caller(SimulatedStores machines, UnaryOperator<Rpc.Metadata> stamp
     }
   }
 
-  /// The same from within the node's loop.
+  /// Calls a unary method at a node, from code that already runs on that node's loop.
   public void callOnLoop(
       SimulatedHost host,
       String method,
@@ -63,8 +65,8 @@ public record Caller(SimulatedStores machines, UnaryOperator<Rpc.Metadata> stamp
 
   /// Opens a stream and sends its first request.
   ///
-  /// @param method the full name
-  /// @param responses created when the node takes the call
+  /// @param method the full name of the method
+  /// @param responses creates the receiver of the responses when the node takes the call
   /// @param then takes the open stream
   public void open(
       SimulatedHost host,

@@ -18,7 +18,7 @@ record FrameUnderWay(String file, long position, Bytes frame) {
   }
 
   boolean survived(SimulatedDisk disk) {
-    // The padding after the body does not count.
+    // The comparison ignores the padding after the frame's body.
     int length = JournalFrames.length(frame);
     var left = disk.written(file);
     return left.length() >= position + length

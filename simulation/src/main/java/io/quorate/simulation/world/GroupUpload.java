@@ -28,7 +28,7 @@ public final class GroupUpload {
   private static final long PAUSE = 200_000_000;
   private static final int KEYS = 6;
 
-  /// The last revision of the usual history.
+  /// The last revision of the standard history that this class uploads.
   private static final long REVISION = 4;
 
   /// The revision at which the restored group continues.
@@ -48,15 +48,17 @@ public final class GroupUpload {
   private boolean isOver;
   private boolean isRestored;
 
-  /// Restores the usual history.
+  /// Creates a restore that uploads the standard history of this class.
   ///
   /// @param nodes chooses the node for each call
-  /// @param steps the command is killed after this many of its [#STEPS]
+  /// @param steps the number of calls after which the command is killed; [#STEPS] for a complete
+  ///   restore
   public GroupUpload(SimulatedCluster cluster, String name, Supplier<Site> nodes, int steps) {
     this(cluster, name, nodes, PARTS, steps);
   }
 
-  /// Restores other parts, and is not killed.
+  /// Creates a restore that uploads the given parts instead of the standard history, and is not
+  /// killed.
   public GroupUpload(
       SimulatedCluster cluster, String name, Supplier<Site> nodes, List<Bytes> parts) {
     this(cluster, name, nodes, parts, parts.size() + 2);
@@ -71,8 +73,8 @@ public final class GroupUpload {
     this.steps = steps;
   }
 
-  /// Creates the keys, changes them, and deletes every other one. Each revision spans several
-  /// parts.
+  /// Builds the parts of the standard history, which creates some keys, changes them, and deletes
+  /// every second one. Each revision spans several parts.
   private static List<Bytes> parts() {
     var parts = new ArrayList<Bytes>();
     var writer = new PartWriter(new PartWriter.Size(4, 1 << 10), parts::add);
@@ -91,7 +93,7 @@ public final class GroupUpload {
     return List.copyOf(parts);
   }
 
-  /// Whether these are all keys of the complete group.
+  /// Returns whether a read of all keys shows the completely restored group.
   public static boolean isComplete(RangeResponse found) {
     return found.getHeader().getRevision() == FLOOR
         && found.getCount() == KEYS / 2
@@ -108,7 +110,9 @@ public final class GroupUpload {
     return isRestored;
   }
 
-  /// @param protocol empty for the default
+  /// Starts the restore.
+  ///
+  /// @param protocol the protocol of the restored group, or empty for the default
   public void begin(String protocol) {
     var request =
         BeginRestoreRequest.newBuilder()

@@ -2,7 +2,8 @@ package io.quorate.simulation.world;
 
 import io.quorate.consensus.Protocol;
 
-/// A cluster with production limits. It has no faults except those that its user causes.
+/// A simulated cluster with production limits. It has no faults except those that the calling code
+/// causes.
 ///
 /// Nodes are numbered from 0; times are nanoseconds since the cluster began.
 public abstract class NumberedCluster {

@@ -28,14 +28,16 @@ import java.util.List;
 final class ObservedProtocol implements Protocol {
   /// Observes one member's protocol machine.
   interface Observer {
-    /// A machine starts or restarts with this decided prefix and these records.
+    /// Called when a protocol machine starts or restarts, with its decided prefix and its journal
+    /// records.
     void onStart(Era era, Point decided, List<JournalRecord> records);
 
-    /// A step has ended. Called before its effects are carried out, during which the node may
-    /// crash.
+    /// Called after a step of the protocol machine, before its effects are carried out. The node
+    /// may crash while it carries them out.
     void onStep(List<Input> inputs, List<Emission> emissions, Status after);
 
-    /// See [io.quorate.simulation.checks.Onlooker#onDeadline].
+    /// Called after each step, with the time until the protocol machine acts without an input. See
+    /// [io.quorate.simulation.checks.Onlooker#onDeadline].
     default void onDeadline(long nanos) {}
   }
 

@@ -27,7 +27,7 @@ final class Overridable<T> {
     return spells.isEmpty() ? usually : spells.getLast().what;
   }
 
-  /// @return ends the override
+  /// Overrides the value, and returns an action that ends this override.
   Runnable begin(T what) {
     var spell = new Spell<>(what);
     spells.add(spell);

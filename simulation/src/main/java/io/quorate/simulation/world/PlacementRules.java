@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// N7: where the replicas of a healthy cluster at rest must be. It shares no code with the placer.
+/// Checks that the replicas of a healthy cluster at rest are where they must be (N7). This class
+/// shares no code with the placer.
 final class PlacementRules {
   private static final int MIN_DEFAULT_VOTERS = 3;
   private static final int USUAL_DEFAULT_VOTERS = 7;
@@ -30,7 +31,9 @@ final class PlacementRules {
   /// The nodes that may get a vote.
   private final Set<Long> eligible;
 
-  /// @param list a list of the cluster that shows no changes under way
+  /// Creates the check for one cluster.
+  ///
+  /// @param list the cluster's list of nodes and placements, which must show no changes under way
   PlacementRules(SimulatedCluster cluster, ChangesResponse list) {
     this.cluster = cluster;
     this.list = list;
@@ -38,7 +41,8 @@ final class PlacementRules {
     eligible = nodes(node -> !node.getIsLearner() && !node.getIsDrained());
   }
 
-  /// Empty if all rules hold.
+  /// Describes the first violation of a placement rule, or returns an empty string if all rules
+  /// hold.
   String firstFlaw() {
     for (var node : nodes.values()) {
       var site = cluster.siteOf(node.getId());
@@ -85,7 +89,8 @@ final class PlacementRules {
   private void checkVoters(GroupNodes group, int wanted) {
     var voters = group.getVotersList();
     if (eligible.size() < wanted) {
-      // A drained node keeps a vote that no other node can take.
+      // With too few eligible nodes, all of them must vote. A drained node may then keep a vote,
+      // because no other node can take it.
       expect(voters.containsAll(eligible) && voters.size() <= wanted, group, "leaves a node out");
       return;
     }

@@ -7,12 +7,15 @@ import java.util.List;
 /// Finds the journal frames that are proven complete, because a later frame follows them. No node
 /// may mistake damage in such a frame for a torn tail.
 final class ProvenFrames {
-  /// @param offset position in the file
+  /// The location of a frame on the disk.
+  ///
+  /// @param offset the position in the file
   record Place(String file, int offset, int length) {}
 
   private ProvenFrames() {}
 
-  /// All frames but the last, in the newest contiguous segments. Older segments are obsolete.
+  /// Returns the proven frames of a disk: all frames but the last in the newest run of consecutive
+  /// segments. Older segments are obsolete.
   static List<Place> on(SimulatedDisk disk) {
     var places = new ArrayList<Place>();
     long next = -1;

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Regions, and the round trips between them. The nodes are dealt to the regions in turn, so five
-/// nodes in three regions are 2+2+1. Nodes in the same region have no distance.
+/// Regions, and the round trips between them. The nodes are assigned to the regions round-robin, so
+/// five nodes in three regions are 2+2+1. Nodes in the same region have no distance.
 ///
 /// @param roundTrips in nanoseconds, for each pair of regions: a–b, a–c, b–c, a–d, b–d and so on
 public record Regions(List<Long> roundTrips) {
@@ -63,7 +63,8 @@ public record Regions(List<Long> roundTrips) {
     return lower == higher ? 0 : roundTrips.get(pairs(higher) + lower);
   }
 
-  /// These regions in the given order. A region may repeat, so that each node can get its own.
+  /// Returns a selection of these regions, in the given order. A region may be listed several
+  /// times, so that the caller can choose the region of each node.
   public Regions select(List<Integer> regions) {
     var selected = new ArrayList<Long>();
     for (int higher = 1; higher < regions.size(); higher++) {
@@ -95,7 +96,8 @@ public record Regions(List<Long> roundTrips) {
     world.network().apart((one, other) -> between(numberOf(ids, one), numberOf(ids, other)) / 2);
   }
 
-  /// A host that was added later is in the first region.
+  /// Returns the number of the host with this id. A host that was added after [#spread] gets number
+  /// 0, and so is in the first region.
   private static int numberOf(List<Long> ids, long id) {
     return Math.max(0, ids.indexOf(id));
   }

@@ -2,7 +2,8 @@ package io.quorate.simulation.world;
 
 import io.quorate.services.auth.AuthPorts;
 
-/// The ports for users in the simulator. Its hash of passwords is fast and protects nothing.
+/// The simulator's implementation of the ports for authentication. Its password hash is fast and
+/// protects nothing.
 public final class SimulatedAuth implements AuthPorts.Passwords {
   public static final long TOKEN_TTL_MILLIS = 300_000;
 

@@ -10,7 +10,8 @@ public final class SimulatedClock implements LongSupplier {
   private long driftPpm;
   private long since;
 
-  /// The wall clock begins at the start of 2027, because a restore takes its revision from it.
+  /// The offset of the wall clock from the true time. The wall clock begins at the start of 2027,
+  /// because a restore takes its revision from it.
   private long wallOffset = 1_798_761_600_000_000_000L;
 
   public SimulatedClock(LongSupplier trueTime) {

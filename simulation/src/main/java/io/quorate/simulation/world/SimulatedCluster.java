@@ -28,10 +28,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of whole nodes: its founders, spare hosts and groups, and what an operator can do to
-/// the machines. All groups are checked in all eras.
+/// A simulated cluster of complete nodes: its founders, spare hosts and groups, and what an
+/// operator can do to the hosts. The invariants are checked for all groups in all eras.
 public final class SimulatedCluster {
-  /// The first groups of a cluster with transactions, users or changes.
+  /// The groups with which a cluster starts if its run has transactions, users or changes of
+  /// members.
   public static final List<String> GROUPS = List.of(GroupEntry.DEFAULT, "a", "b");
 
   private static final long MILLISECOND = 1_000_000;
@@ -43,10 +44,10 @@ public final class SimulatedCluster {
   public final ClusterChecker checker = new ClusterChecker();
   public final World world;
 
-  /// Calls without credentials.
+  /// A caller without credentials.
   public final Caller caller;
 
-  /// May also call when authentication is on.
+  /// A caller with the certificate of `root`, whose calls also work when authentication is on.
   public final Caller root;
 
   public final AdminCalls calls;
@@ -54,7 +55,9 @@ public final class SimulatedCluster {
   private final List<String> groups = new ArrayList<>(List.of(GroupEntry.DEFAULT));
   private boolean isPlacing;
 
-  /// @param spares the number of hosts beside the founders
+  /// Creates a cluster without starting its nodes.
+  ///
+  /// @param spares the number of spare hosts, in addition to the founders
   public SimulatedCluster(
       long seed, World.Settings settings, SimulatedStores machines, int spares, Trace trace) {
     this.machines = machines;
@@ -100,14 +103,16 @@ public final class SimulatedCluster {
     return List.copyOf(zones.values());
   }
 
-  /// Starts the founders, and creates the groups beside `default`.
+  /// Starts the founders, and creates the groups other than `default`.
   ///
-  /// @param protocols by the name of their group
+  /// @param protocols the protocol of each group, by the group's name
   public void found(SequencedMap<String, String> protocols) {
     found(protocols, new TreeMap<>());
   }
 
-  /// @param replicas by name, for the groups that are placed
+  /// Starts the founders, and creates the groups other than `default`, some of them with placement.
+  ///
+  /// @param replicas the number of replicas of each placed group, by the group's name
   public void found(SequencedMap<String, String> protocols, Map<String, Integer> replicas) {
     world.startAll();
     if (protocols.size() > 1) {
@@ -156,7 +161,7 @@ public final class SimulatedCluster {
         .toList();
   }
 
-  /// The founders, then the spare hosts.
+  /// Returns all sites: first those of the founders, then those of the spare hosts.
   public List<Site> sites() {
     for (var site : sites) {
       // A joining site becomes a member as soon as its node has an id, because the node may have
@@ -185,7 +190,7 @@ public final class SimulatedCluster {
     return sites().stream().filter(site -> site.owns(url)).findFirst().orElseThrow();
   }
 
-  // The machines
+  // The methods below are what an operator can do to the hosts.
 
   /// Starts an empty node with `--initial-cluster-state existing`. Its flags name all hosts.
   public void startEmpty(Site site) {
@@ -197,7 +202,7 @@ public final class SimulatedCluster {
     startEmpty(site, new World.Flags(members.named(site.name).id(), members, true));
   }
 
-  /// Starts an empty node with the flags of its founder.
+  /// Starts an empty node with the same flags that the founder on this site had.
   public void startEmptyAsFounder(Site site) {
     startEmpty(site, new World.Flags(site.host.id(), world.founders(), false));
   }
@@ -212,7 +217,7 @@ public final class SimulatedCluster {
     site.host.switchOn();
   }
 
-  /// The disk of a member is lost, and its host stays off.
+  /// Destroys the disk of a member, and leaves its host switched off.
   public void loseDisk(Site site) {
     world.trace().line(() -> "the disk of %s is lost".formatted(site));
     site.host.switchOff();
@@ -220,9 +225,9 @@ public final class SimulatedCluster {
     site.use = Site.Use.BROKEN;
   }
 
-  /// The journal of a member is damaged, and its node starts again.
+  /// Damages the journal of a member, and restarts its node.
   ///
-  /// @return false if it has no frame that can be damaged
+  /// @return false if the journal has no frame that can be damaged
   public boolean damageDisk(Site site) {
     if (!site.host.rot()) {
       return false;
@@ -234,7 +239,7 @@ public final class SimulatedCluster {
     return true;
   }
 
-  /// The cluster says that a node is removed. Its host is switched off at once.
+  /// Handles the cluster's confirmation that a node is removed, by switching its host off at once.
   public void onRemoved(long node) {
     checker.onRemoved(node);
     for (var site : sites()) {
@@ -249,13 +254,13 @@ public final class SimulatedCluster {
     return site.use == Site.Use.MEMBER || site.use == Site.Use.JOINING;
   }
 
-  /// A host also listens at its next address.
+  /// Begins to move a host to a new address: the host now listens at its next address too.
   public void beginMove(Site site) {
     world.network().listen(site.nextUrl(), site.host);
   }
 
-  /// The flags of a host name its next address from its next start on. The ids stay, as the data
-  /// directory of a server keeps them.
+  /// Changes the flags of a host so that it advertises its next address from its next start on. The
+  /// node and cluster ids stay the same, because a real server keeps them in its data directory.
   public void advertiseNextUrl(Site site) {
     var flags = world.flagsOf(site.host);
     var nodes = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
@@ -265,7 +270,7 @@ public final class SimulatedCluster {
     world.setFlags(site.host, new World.Flags(flags.self(), members, flags.start()));
   }
 
-  /// A host releases its address, and restarts its node.
+  /// Finishes the move of a host to a new address: releases the old address, and restarts the node.
   public void endMove(Site site) {
     world.trace().line(() -> "%s moves to %s".formatted(site, site.nextUrl()));
     world.network().stopListening(site.url());
@@ -274,7 +279,7 @@ public final class SimulatedCluster {
     site.host.start();
   }
 
-  // The end of a run
+  // The methods below inspect and check the cluster at the end of a run.
 
   /// Asks each member for the changes under way, and compares the answers with the eras. If no
   /// change is left, it switches off the nodes that are removed but have not heard of it.
@@ -376,7 +381,8 @@ public final class SimulatedCluster {
         && holders.stream().map(host -> World.progressOf(host).get(group)).distinct().count() == 1;
   }
 
-  /// Whether no member refuses calls. One that was cut off may have all entries, but no leader yet.
+  /// Returns whether no member refuses calls. A member that was cut off may have all entries, and
+  /// still refuse calls because it has no leader yet.
   public boolean isFit() {
     return members().stream()
         .map(SimulatedHost::node)
@@ -385,7 +391,7 @@ public final class SimulatedCluster {
                 && node.groups().stream().allMatch(group -> group.fitness() == Fitness.FIT));
   }
 
-  /// Whether each group has a quorum without any one member.
+  /// Returns whether each group would still have a quorum if any one member failed.
   public boolean hasSpareNode() {
     var intact = members().stream().map(SimulatedHost::nodeId).toList();
     return (isPlacing ? members() : List.of(serving().host))
@@ -400,7 +406,7 @@ public final class SimulatedCluster {
             });
   }
 
-  /// C16: all members run, and reach the same state in each group.
+  /// Checks that all members are running, and reach the same state in each group (C16).
   public void checkEqual() {
     for (var host : members()) {
       check(host.isUp(), "C16", "node %s is down at the end: %s", host, host.failure());
@@ -415,7 +421,7 @@ public final class SimulatedCluster {
     }
   }
 
-  /// N8: no group begins a further era in this time.
+  /// Runs the world for the given time, and checks that no group begins a further era (N8).
   public void checkAtRest(long nanos) {
     var before = openGroups().stream().map(checker::era).toList();
     world.run(nanos);
@@ -438,7 +444,7 @@ public final class SimulatedCluster {
     return content;
   }
 
-  /// A member that serves clients. One that has just joined does not yet.
+  /// Returns a member that serves clients. A member that has just joined may not serve them yet.
   public Site serving() {
     return sites(Site.Use.MEMBER).stream()
         .filter(site -> !site.host.isLost() && isServing(site.host.node()))

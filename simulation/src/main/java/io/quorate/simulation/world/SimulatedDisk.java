@@ -22,16 +22,18 @@ public final class SimulatedDisk implements Disk {
   /// The size that a device writes atomically.
   static final int SECTOR = 512;
 
-  /// The size of a crowded disk. A node keeps about 1.7 MiB of it as its reserve.
+  /// The size of a disk after [#crowd] has made it small. A node keeps about 1.7 MiB of such a disk
+  /// as its reserve.
   public static final long CROWDED_BYTES = 16 << 20;
 
   /// What a crash loses of the unforced writes.
   public enum Loss {
-    /// The process dies and the machine continues: the next run can read everything. But only data
-    /// that it writes again and forces are durable, as after a failed fsync, which leaves pages
-    /// that the system never writes.
+    /// Loses nothing at first: the process dies but the machine keeps running, so the restarted
+    /// node can read everything. But unforced data become durable only if the node writes them
+    /// again and forces them. This models a failed fsync, which leaves pages that the system never
+    /// writes.
     NOTHING,
-    /// Loses everything.
+    /// Loses all unforced writes.
     EVERYTHING,
     /// Loses whole writes at random, so later ones may survive without earlier ones.
     SOME_WRITES,
@@ -52,7 +54,7 @@ public final class SimulatedDisk implements Disk {
       return 0;
     }
 
-    /// Whether the next flush blocks the caller, if it may.
+    /// Returns whether the next flush blocks the caller, provided that the caller allows that.
     boolean flushesWithinCall();
 
     /// Runs a callback after the duration of a flush, unless the node has ended.
@@ -61,7 +63,7 @@ public final class SimulatedDisk implements Disk {
     /// Called before a frame is written and forced.
     void onAppend(String file, long position, Bytes bytes);
 
-    /// The frame is durable.
+    /// Called when the frame that was appended has become durable.
     void onAppendDurable();
   }
 
@@ -72,7 +74,7 @@ public final class SimulatedDisk implements Disk {
     byte[] durable = new byte[0];
     final List<Write> unforced = new ArrayList<>();
 
-    /// Unforced writes of earlier runs of the node.
+    /// The writes that the node made before a restart and never forced.
     final List<Write> unforcedByOthers = new ArrayList<>();
 
     /// The writes that were forced after those of [#unforcedByOthers], kept for as long as any of
@@ -94,13 +96,15 @@ public final class SimulatedDisk implements Disk {
       unforced.clear();
     }
 
-    /// The process ends, but the machine continues.
+    /// Handles the end of the node's process while the machine keeps running: the unforced writes
+    /// stay readable, but not durable.
     void onProcessEnd() {
       unforcedByOthers.addAll(unforced);
       unforced.clear();
     }
 
-    /// The operating system writes the remaining pages after all.
+    /// Makes the unforced writes of earlier processes durable, as if the operating system had
+    /// written their pages after all.
     void writeLeftOver() {
       unforcedByOthers.addAll(forcedSince);
       for (var write : unforcedByOthers) {
@@ -156,8 +160,8 @@ public final class SimulatedDisk implements Disk {
     capacity = bytes;
   }
 
-  /// Makes the disk small, and fills it with other files up to this much free space. The node must
-  /// keep within that space by itself.
+  /// Makes the disk small, and fills it with files of other programs until only `freeBytes` are
+  /// free. The node must keep within that space by itself.
   ///
   /// @return an action that ends the crowding
   public Runnable crowd(long freeBytes) {
@@ -165,12 +169,12 @@ public final class SimulatedDisk implements Disk {
     return foreignBytes.begin(Math.max(0, CROWDED_BYTES - used() - freeBytes));
   }
 
-  /// Whether the disk is crowded, or has been.
+  /// Returns whether [#crowd] has ever been called on this disk.
   boolean wasCrowded() {
     return wasCrowded;
   }
 
-  /// Ends all that [#crowd] has begun.
+  /// Undoes all calls of [#crowd].
   void uncrowd() {
     foreignBytes.endAll();
   }
@@ -180,7 +184,7 @@ public final class SimulatedDisk implements Disk {
     uncrowd();
   }
 
-  // The port
+  // The methods below implement the `Disk` port.
 
   @Override
   public List<String> list(String directory) {
@@ -188,7 +192,8 @@ public final class SimulatedDisk implements Disk {
     return files(directory);
   }
 
-  /// Lists files for the simulator itself, which no fault affects.
+  /// Lists the files of a directory for the simulator's own use. No injected fault affects this
+  /// listing.
   public List<String> files(String directory) {
     var prefix = directory.isEmpty() ? "" : directory + "/";
     return names.keySet().stream()
@@ -306,7 +311,9 @@ public final class SimulatedDisk implements Disk {
     public int read(long position, byte[] into, int offset, int count) {
       environment.onRead();
       int available = Math.clamp(inode.written.length - position, 0, count);
-      if (available > 0) { // no position after the end can be copied from
+      if (available > 0) {
+        // A read after the end of the file copies nothing, because `arraycopy` would reject its
+        // position.
         System.arraycopy(inode.written, (int) position, into, offset, available);
       }
       return available;
@@ -370,7 +377,7 @@ public final class SimulatedDisk implements Disk {
     public void close() {}
   }
 
-  // Faults
+  // The methods below inject crashes and other faults.
 
   /// Records that the node has opened its journal. Data that it found there and has not forced will
   /// be lost in the next crash that loses data. Before this call, the operating system may still
@@ -380,7 +387,7 @@ public final class SimulatedDisk implements Disk {
     names.values().forEach(Inode::forget);
   }
 
-  /// The node crashes and loses unforced data.
+  /// Simulates a crash of the node, which loses unforced data as `loss` specifies.
   public void crash(Loss loss) {
     underWay = false;
     var inodes = new LinkedHashSet<>(names.values());

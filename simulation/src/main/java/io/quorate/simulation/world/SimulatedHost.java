@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The machine of one node, which survives crashes of the node. It has the clock, the disk and the
-/// storage of the state machine.
+/// The simulated host of one node, which survives crashes of the node. It holds the clock, the disk
+/// and the storage of the state machine.
 public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk.Environment {
   private static final long MICROSECOND = 1_000;
   private static final int NEVER = Integer.MAX_VALUE;
@@ -29,7 +29,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   ///
   /// @param flush typical duration of a flush in nanoseconds
   /// @param work typical duration of a background task in nanoseconds
-  /// @param within probability that a flush blocks the caller, if it may
+  /// @param within the probability that a flush blocks the caller, provided that the caller allows
+  ///   that
   public record Speed(long flush, long work, double within) {
     public static final Speed USUAL = new Speed(200 * MICROSECOND, 100 * MICROSECOND, 0.5);
   }
@@ -49,7 +50,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private SimulatedWorker storage;
   private SimulatedWorker reader;
 
-  /// Two workers for lookups, one for scans, one for pages, and one that prepares commands.
+  /// The workers that read the store: two for lookups, one for scans, one for pages, and one that
+  /// prepares commands.
   private List<SimulatedWorker> storeReaders;
 
   private final List<Runnable> crashListeners = new ArrayList<>();
@@ -63,8 +65,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private int readingsUntilPause = NEVER;
   private long plannedPause;
 
-  /// When the node was paused within its present turn. Its protocol machines still take their steps
-  /// as of that time.
+  /// The time at which the node was paused within the current turn of its loop. For the rest of
+  /// that turn, its protocol machines still act as of that time.
   private long turnPausedAt = Long.MAX_VALUE;
 
   private long stallUntil;
@@ -129,13 +131,14 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     return node;
   }
 
-  /// The number of the node's latest start among the starts of all nodes. An incarnation does not
-  /// identify a run, because it is reused if it was not durable before a crash.
+  /// Returns a number that identifies the node's latest start among the starts of all nodes. The
+  /// node's incarnation cannot serve for this, because it is reused if it was not durable before a
+  /// crash.
   public int run() {
     return run;
   }
 
-  /// Whether clients can connect to its node.
+  /// Returns whether clients can connect to this host's node.
   public boolean takesCalls() {
     return node != null && !node.isAwaitingAdmission();
   }
@@ -152,25 +155,25 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     return draw;
   }
 
-  /// @return ends the override
+  /// Overrides the speed of this host, and returns an action that ends the override.
   public Runnable begin(Speed now) {
     return speed.begin(now);
   }
 
-  /// Makes the node crash after a catch-up with this probability, within this many disk operations,
-  /// and restart after this time.
+  /// Makes the node crash with the given probability after a catch-up. The crash comes within
+  /// `operations` disk operations, and the node restarts after `away` nanoseconds.
   public void endsAfterCatchUp(double probability, int operations, long away) {
     endsAfterCatchUp = probability;
     endsWithin = operations;
     endsFor = away;
   }
 
-  /// The disk fails once, at this number of operations from now.
+  /// Makes one disk operation fail, after the given number of further operations.
   public void failAfter(int operations) {
     failsAfter = operations;
   }
 
-  /// Reading fails once, at this number of reads from now, in journal or storage.
+  /// Makes one read of the journal or the storage fail, after the given number of further reads.
   public void failReadingAfter(int reads) {
     failsReadingAfter = reads;
   }
@@ -196,7 +199,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     markLost();
   }
 
-  /// Records that the node's data are lost. From then on, it may have to stay out of service.
+  /// Records that the node's data are lost. From then on, the node may have to stay out of service.
   private void markLost() {
     lost = true;
     world.onDataLost(this);
@@ -207,7 +210,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     return lost || isOff;
   }
 
-  /// Ends the node. No start has an effect until [#switchOn].
+  /// Stops the node, and keeps it from starting until [#switchOn] is called.
   public void switchOff() {
     crash(SimulatedDisk.Loss.NOTHING);
     isOff = true;
@@ -239,12 +242,12 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     disk.heal();
   }
 
-  /// The failure that last ended the node by itself, if any.
+  /// Returns the last failure that made the node stop by itself, or null if there is none.
   public @Nullable String failure() {
     return failure;
   }
 
-  // Starts and crashes
+  // The methods below start, crash and slow down the node.
 
   /// Starts the node unless it is running.
   public void start() {
@@ -276,7 +279,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     });
   }
 
-  /// Crashes the node at this number of disk operations from now.
+  /// Crashes the node after the given number of further disk operations.
   public void crashAfter(int effects, SimulatedDisk.Loss how) {
     effectsLeft = effects;
     loss = how;
@@ -328,13 +331,14 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     busyUntil = Math.max(busyUntil, world.timeline().now() + nanos);
   }
 
-  /// Pauses the node after this number of readings of its clock, which may be within a turn.
+  /// Pauses the node after it has read its clock the given number of times. The pause may thus
+  /// begin in the middle of a turn of its loop.
   public void pauseAfterReadings(int readings, long nanos) {
     readingsUntilPause = readings;
     plannedPause = nanos;
   }
 
-  /// The node reads its monotonic clock.
+  /// Reads the monotonic clock on behalf of the node, and begins a planned pause if it is due.
   long readClock() {
     if (readingsUntilPause != NEVER && readingsUntilPause-- == 0) {
       readingsUntilPause = NEVER;
@@ -346,7 +350,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
 
   /// Lets the node run for only a tenth of each period, as a CPU limit does.
   ///
-  /// @return ends the limit
+  /// @return an action that ends the limit
   public Runnable throttle(long period) {
     var end = throttlePeriod.begin(period);
     if (!isThrottled) {
@@ -364,14 +368,15 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     }
   }
 
-  /// Stalls the disk for this time: a flush that begins within it blocks the node's turn until the
-  /// time is over. The end is in the world's time, because the stall of a busy host could otherwise
-  /// outlast the fault phase.
+  /// Stalls the disk for the given time: a flush that begins during the stall blocks the node's
+  /// loop until the stall ends. The end is measured in the world's time, because the stall of a
+  /// busy host could otherwise outlast the fault phase.
   public void stallNextFlush(long nanos) {
     stallUntil = world.timeline().now() + nanos;
   }
 
-  /// Background flushes that begin from now on do not end before this time.
+  /// Makes the disk hang: background flushes that begin from now on do not end until `nanos` have
+  /// passed.
   public void hangDisk(long nanos) {
     diskHangsUntil = world.timeline().now() + nanos;
   }
@@ -381,12 +386,14 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     fixedFlushNanos = nanos;
   }
 
-  /// From now on, the loop reads its sockets for this time before each turn, as under a flood.
+  /// Makes the node's loop spend `nanos` on reading its sockets before each turn from now on, as it
+  /// would under a flood of requests.
   public void slowIterations(long nanos) {
     readingNanos = nanos;
   }
 
-  /// Tasks of storage and readers do not end before this time.
+  /// Makes the storage hang: the tasks of the storage worker and of the readers do not end until
+  /// `nanos` have passed.
   public void hangStorage(long nanos) {
     disk().uncrowd();
     storageHangsUntil = Math.max(storageHangsUntil, world.timeline().now() + nanos);
@@ -395,8 +402,9 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     storeReaders.forEach(each -> each.hangUntil(world.timeline().now() + nanos));
   }
 
-  /// See [SimulatedDisk#crowd]. This does nothing while the storage hangs: the journal is not
-  /// trimmed then, so the node could not keep it within a crowded disk.
+  /// Leaves little free space on the disk, as [SimulatedDisk#crowd] describes. This does nothing
+  /// while the storage hangs, because the journal is not trimmed then, and the node could not keep
+  /// it within the small disk.
   public Runnable crowdDisk(long freeBytes) {
     return world.timeline().now() < storageHangsUntil ? () -> {} : disk().crowd(freeBytes);
   }
@@ -413,12 +421,13 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     } catch (DamageException | DiskException e) {
       failure = e.getMessage();
       world.trace().line(() -> "node %s ends: %s".formatted(this, e.getMessage()));
-      // The process ends and the machine continues, so data of a failed fsync remain readable.
+      // After a disk error, the process may end while the machine keeps running, so that the data
+      // of a failed fsync remain readable.
       crash(draw.chance(0.5) ? SimulatedDisk.Loss.NOTHING : SimulatedDisk.Loss.EVERYTHING);
     }
   }
 
-  // Events
+  // The methods below deliver events to the node and run its loop.
 
   @Override
   public void deliver(long delayNanos, Consumer<Network.Listener> event) {
@@ -549,7 +558,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     return List.of(newWorker(), newWorker(), newWorker(), newWorker(), newWorker());
   }
 
-  // Callbacks of the disk
+  // The methods below are the callbacks of the simulated disk.
 
   @Override
   public void onWrite(String what) {
@@ -609,7 +618,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     }
   }
 
-  // Callbacks of the protocol machines
+  // The code below receives the callbacks of the protocol machines.
 
   /// Passes the events of a group's protocol machines to a checker.
   ObservedProtocol.Observer observerFor(Checker checker) {
@@ -645,7 +654,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     return Long.toHexString(id);
   }
 
-  /// Describes the state of the host for messages.
+  /// Describes the state of the host, for use in error messages.
   String describe() {
     return "busy until %s, turn planned %s, wake at %s, disk busy %s"
         .formatted(busyUntil, turnPlanned, wakeAt, frameUnderWay != null);

@@ -26,7 +26,7 @@ public final class SimulatedNetwork {
   private static final long MILLISECOND = 1_000_000;
   private static final long REDIAL = 20 * MILLISECOND;
 
-  /// After this time, TCP first repeats a lost packet.
+  /// The time after which TCP first retransmits a lost packet.
   private static final long RETRANSMISSION = 200 * MILLISECOND;
 
   /// The conditions of the network, as probabilities and times.
@@ -37,25 +37,27 @@ public final class SimulatedNetwork {
       long delayNanos, double loss, double duplication, long lateBy, double corruption) {
     static final Conditions CALM = new Conditions(100 * MICROSECOND, 0, 0, 0, 0);
 
-    /// No random delay and no fault, so the frames of a link arrive in order.
+    /// Network conditions without random delays or faults, under which the frames of a link arrive
+    /// in order.
     public static final Conditions IDEAL = new Conditions(0, 0, 0, 0, 0);
   }
 
   /// What a node learns from its kernel about the data that it has sent.
   public enum Acknowledgements {
     TRUE,
-    /// All data seem to arrive, as behind a proxy.
+    /// The kernel reports all sent data as acknowledged, as it does behind a proxy.
     ALWAYS,
-    /// No data seem to arrive, so each pause of the receiver looks like a silent host.
+    /// The kernel reports no sent data as acknowledged, so each pause of the receiver looks like a
+    /// silent host.
     NEVER
   }
 
   /// A node as the network sees it.
   interface Host {
-    /// Identifies the machine. It is the id of the node that was there first.
+    /// Returns the id of the host, which is the id of the first node that ran on it.
     long id();
 
-    /// The id of the node that runs there now.
+    /// Returns the id of the node that runs on this host now.
     default long nodeId() {
       return id();
     }
@@ -80,13 +82,14 @@ public final class SimulatedNetwork {
     boolean up;
     long dialed;
 
-    /// The id of the node that the connecting node expects; 0 if it does not connect.
+    /// The id of the node that the sender expects at the other end of this link, or 0 if the sender
+    /// is not trying to connect.
     long expected;
 
-    /// The addresses at which that node is tried.
+    /// The peer URLs at which the sender tries to reach the expected node.
     List<String> urls = List.of();
 
-    /// Null until its node first asks for the lag.
+    /// The pings on this link, or null until the sending node first asks for the link's lag.
     @Nullable SimulatedPings pings;
 
     Link(Host from, Host to) {
@@ -102,7 +105,7 @@ public final class SimulatedNetwork {
     /// Additional delay in nanoseconds.
     final Overridable<Long> slow = new Overridable<>(0L);
 
-    /// Bytes per second; 0: no limit.
+    /// The bandwidth of the link in bytes per second, or 0 for no limit.
     final Overridable<Long> bandwidth = new Overridable<>(0L);
 
     /// The probability that TCP has to repeat a packet.
@@ -117,7 +120,8 @@ public final class SimulatedNetwork {
     /// When the link was cut.
     long cutAt;
 
-    /// A lost packet holds up all frames until this time. The stall began at `stalledAt`.
+    /// The time until which a lost packet holds up all frames of the link. The stall began at
+    /// `stalledAt`.
     long stalledUntil;
 
     long stalledAt;
@@ -136,7 +140,7 @@ public final class SimulatedNetwork {
       return cut.now() ? now - cutAt : now < stalledUntil ? now - stalledAt : 0;
     }
 
-    /// Lets a frame wait for those before it.
+    /// Queues a frame behind the earlier frames of the link.
     ///
     /// @return the time from `now` until its last byte has left
     long queue(long now, int bytes) {
@@ -160,10 +164,10 @@ public final class SimulatedNetwork {
   private final Overridable<Conditions> conditions = new Overridable<>(Conditions.CALM);
   private final Counts counts = new Counts();
 
-  /// The machines whose node has finished its start.
+  /// The hosts whose node has finished starting.
   private final Set<Long> started = new TreeSet<>();
 
-  /// The addresses that their machines have given up.
+  /// The peer URLs at which their hosts no longer listen.
   private final Set<String> closed = new TreeSet<>();
 
   /// The number of crashes of each machine.
@@ -172,18 +176,19 @@ public final class SimulatedNetwork {
   /// The permanent one-way delay between two hosts, which healing does not change.
   private LongBinaryOperator distances = (_, _) -> 0;
 
-  /// The longest round trip that the nodes measure.
+  /// The upper limit on the round-trip times that the nodes measure.
   private long measuredAtMost = Long.MAX_VALUE;
 
-  /// Whether the nodes learn of lags, and of missing acknowledgements.
+  /// Whether the nodes see the lag of their links. The next field says whether they see missing
+  /// acknowledgements.
   private boolean showsLags = true;
 
   private boolean showsSilence = true;
 
-  /// The number of healings.
+  /// The number of times that the network has been healed.
   private int healings;
 
-  /// The faults of frames so far.
+  /// The numbers of frames that were sent, delivered, lost, repeated and damaged so far.
   static final class Counts {
     long sent;
     long delivered;
@@ -203,12 +208,12 @@ public final class SimulatedNetwork {
     return counts;
   }
 
-  /// @return ends the override
+  /// Overrides the conditions of the network, and returns an action that ends the override.
   public Runnable begin(Conditions now) {
     return conditions.begin(now);
   }
 
-  /// A machine listens at a peer URL.
+  /// Makes a host listen at a peer URL.
   void listen(String url, Host host) {
     byUrl.put(url, host);
   }
@@ -301,7 +306,7 @@ public final class SimulatedNetwork {
 
   /// Cuts the link from one node to another. The reverse direction is not affected.
   ///
-  /// @return ends this cut
+  /// @return an action that ends this cut
   public Runnable cut(long from, long to) {
     var state = linkState(from, to);
     state.cutAt = state.cut.now() ? state.cutAt : timeline.now();
@@ -329,21 +334,21 @@ public final class SimulatedNetwork {
 
   /// Adds a delay to the link from one node to another.
   ///
-  /// @return ends the delay
+  /// @return an action that ends the delay
   public Runnable slow(long from, long to, long by) {
     return linkState(from, to).slow.begin(by);
   }
 
   /// Lets the link from one node to another lose packets. TCP repeats them, so frames only wait.
   ///
-  /// @return ends the losses
+  /// @return an action that ends the losses
   public Runnable losePackets(long from, long to, double probability) {
     return linkState(from, to).packetLoss.begin(probability);
   }
 
   /// Sets what a node's kernel says about the data that it sends to another node.
   ///
-  /// @return lets it tell the truth again
+  /// @return an action that makes the kernel report the truth again
   public Runnable acknowledge(long from, long to, Acknowledgements how) {
     return linkState(from, to).acknowledgements.begin(how);
   }
@@ -363,7 +368,7 @@ public final class SimulatedNetwork {
 
   /// Limits the bandwidth of the link from one node to another. Its frames wait for each other.
   ///
-  /// @return ends the limit
+  /// @return an action that ends the limit
   public Runnable narrow(long from, long to, long bytesPerSecond) {
     return linkState(from, to).bandwidth.begin(bytesPerSecond);
   }
@@ -404,7 +409,7 @@ public final class SimulatedNetwork {
   /// Lets a node measure too long a round trip to another one, as it does if all its pings wait for
   /// a CPU.
   ///
-  /// @return ends the error
+  /// @return an action that ends the error
   public Runnable overestimate(long from, long to, long nanos) {
     return linkState(from, to).overestimate.begin(nanos);
   }
@@ -432,7 +437,7 @@ public final class SimulatedNetwork {
         + linkState(other, one).slow.now();
   }
 
-  // Connections
+  // The code below sets up the connections between nodes.
 
   private void redial(Link link, long wait) {
     long attempt = ++link.dialed;
@@ -450,7 +455,7 @@ public final class SimulatedNetwork {
     var to = link.to;
     long node = link.expected;
     if (isCut(from.id(), to.id()) || isCut(to.id(), from.id())) {
-      redial(link, 10 * REDIAL); // there was no answer
+      redial(link, 10 * REDIAL); // the connection attempt got no answer
     } else if (!to.isUp() || closed.containsAll(link.urls)) {
       from.deliver(2 * latency(from, to), owner -> owner.onLinkRefused(node));
       redial(link, REDIAL);
@@ -508,7 +513,7 @@ public final class SimulatedNetwork {
     }
   }
 
-  // Frames
+  // The code below carries frames between nodes.
 
   Network portOf(Host host) {
     return new Port(host);
@@ -611,8 +616,9 @@ public final class SimulatedNetwork {
       return showsSilence;
     }
 
-    /// Only a blocked link leaves data unacknowledged. The kernel of a paused node still
-    /// acknowledges them, and so does the host of a node that has crashed.
+    /// Returns for how long the data sent to a node have been unacknowledged. Only a blocked link
+    /// leaves data unacknowledged. The kernel of a paused node still acknowledges them, and so does
+    /// the host of a node that has crashed.
     @Override
     public long unacknowledgedNanos(long node) {
       var link = linkTo(host, node);
@@ -713,6 +719,8 @@ public final class SimulatedNetwork {
     }
   }
 
+  /// Sends one copy of a frame over a link, applying the network's faults.
+  ///
   /// @param isLost whether the frame is lost
   private void carry(Link link, Bytes frame, long later, BooleanSupplier isLost) {
     var from = link.from;

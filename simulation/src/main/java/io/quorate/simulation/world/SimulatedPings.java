@@ -2,8 +2,8 @@ package io.quorate.simulation.world;
 
 import io.quorate.node.distance.LinkLag;
 
-/// The pings on one link, from which a node learns its [LinkLag]. They wait for the link and for
-/// the loops at both ends, but cause no turn there.
+/// Simulates the pings on one link, from which a node learns its [LinkLag]. A ping waits for the
+/// link and for the node loops at both ends, but does not make those loops run a turn.
 
 final class SimulatedPings {
   /// The link as its pings see it. Times are in nanoseconds.

@@ -42,13 +42,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The real key-value stores and services of each host. The storage survives restarts.
+/// The real key-value stores and services of each simulated host. A host's storage survives
+/// restarts of its node.
 public final class SimulatedStores {
   private static final StoreLimits SMALL =
       new StoreLimits(
           4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2, new ValueLog.Sizes(24, 64, 512));
 
-  /// Most groups migrate to a separate engine, and the others stay in the shared one.
+  /// Limits that are so small that most groups migrate to a separate storage engine, while the
+  /// others stay in the shared one.
   private static final GroupEngines.Limits SMALL_GROUPS = new GroupEngines.Limits(2 << 10, 256, 2);
 
   /// The limit for the memory that clients make a node hold.
@@ -56,8 +58,8 @@ public final class SimulatedStores {
 
   private static final int MAX_LEARNERS = 2;
 
-  /// The settings of trees. Their sweeps are frequent, so that they overlap with the writes of
-  /// clients.
+  /// The settings of ZooKeeper trees. Their sweeps are frequent, so that the sweeps overlap with
+  /// the writes of clients.
   private static final TreeService.Settings TREES =
       new TreeService.Settings(40_000, "", 700_000_000, TreeRead.USUAL_CLIENT_BYTES);
 
@@ -96,7 +98,7 @@ public final class SimulatedStores {
   private Function<SimulatedHost, PlacerTask.Settings> placement = _ -> PlacerTask.Settings.DEFAULT;
   private Function<SimulatedHost, String> clientUrl = _ -> "http://client";
 
-  /// Stores with little memory, so that all of their storage code is used.
+  /// Creates stores with little memory, so that a run exercises all of their storage code.
   public SimulatedStores() {
     this(SMALL, SMALL_GROUPS);
   }
@@ -118,8 +120,8 @@ public final class SimulatedStores {
     clientUrl = host -> "http://" + host;
   }
 
-  /// Makes the services of a node start with its first call, unlike in a server. So a scripted
-  /// scenario can control each entry of the log.
+  /// Makes the services of a node start only with its first call, unlike in a real server. This
+  /// lets a scripted scenario control each entry of the log.
   public void serveOnDemand() {
     servesOnDemand = true;
   }
@@ -134,7 +136,7 @@ public final class SimulatedStores {
     retention = new Retention.Time(nanos);
   }
 
-  /// Sets a storage quota from the next restarts on.
+  /// Sets a storage quota for nodes that start from now on.
   public void quota(long bytes) {
     quotaBytes = bytes;
   }
@@ -196,12 +198,12 @@ public final class SimulatedStores {
         : storageOfOthers(host).of(number);
   }
 
-  /// Whether a running node stores data of a group beside `default`.
+  /// Returns whether a running node stores data of the given group, which must not be `default`.
   public boolean hasData(SimulatedHost host, int number) {
     return !directories(host, number).isEmpty();
   }
 
-  /// The directories in which a running node stores such a group.
+  /// Returns the directories in which a running node stores a group other than `default`.
   public List<String> directories(SimulatedHost host, int number) {
     return requireNonNull(openGroupEngines.get(host.id())).of(number).list();
   }
@@ -218,7 +220,8 @@ public final class SimulatedStores {
     return migratedReplicas;
   }
 
-  /// The storage is on the host's disk and sometimes flushes by itself.
+  /// Returns a storage medium that is on the host's disk, and that sometimes flushes without being
+  /// asked.
   private static HeapEngines.Medium mediumOf(SimulatedHost host) {
     return new HeapEngines.Medium() {
       @Override
@@ -272,13 +275,14 @@ public final class SimulatedStores {
         .sum();
   }
 
-  /// Sets the limit of the accounts, for the nodes that start later.
+  /// Sets the limit on the memory that clients may make a node hold, for the nodes that start from
+  /// now on.
   public SimulatedStores limitingClientsTo(long bytes) {
     clientBytes = bytes;
     return this;
   }
 
-  /// The accounts of a node that serves.
+  /// Returns the memory accounts of the callers of a node whose services are running.
   public AccountTree accounts(SimulatedHost host) {
     return requireNonNull(accounts.get(host.id()));
   }
@@ -305,13 +309,14 @@ public final class SimulatedStores {
     return accounts(host);
   }
 
-  /// Deletes the durable state.
+  /// Deletes the durable state of all stores of a host.
   void onWipe(SimulatedHost host) {
     engines.remove(host.id());
     groupEngines.remove(host.id());
   }
 
-  /// A hash of a group's state; empty unless that is exactly the state of the last applied entry.
+  /// Returns a hash of a group's state, or nothing unless the store holds exactly the state after
+  /// its last applied entry.
   OptionalLong digest(SimulatedHost host, int group) {
     var store = of(host, group);
     return store.isWithinEntry() || store.disk().hasPendingDeletes()
@@ -324,7 +329,8 @@ public final class SimulatedStores {
     return all(host).values().stream().anyMatch(each -> each.disk().hasPendingDeletes());
   }
 
-  /// The node has started, and has not taken a turn yet.
+  /// Called when a node has started, before the first turn of its loop. Starts its services, unless
+  /// they start on demand.
   void onStarted(SimulatedHost host) {
     if (!servesOnDemand) {
       services(host);

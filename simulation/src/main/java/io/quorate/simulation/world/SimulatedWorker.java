@@ -18,6 +18,8 @@ public final class SimulatedWorker implements Worker {
   private long free;
   private long handedOver;
 
+  /// Creates an idle worker.
+  ///
   /// @param now the true time
   /// @param duration draws the duration of a task in nanoseconds
   SimulatedWorker(LongSupplier now, LongSupplier duration, Later offLoop, Later onLoop) {
@@ -27,7 +29,7 @@ public final class SimulatedWorker implements Worker {
     this.onLoop = onLoop;
   }
 
-  /// New tasks do not end before this time.
+  /// Makes the worker hang, so that new tasks do not end before the given time.
   public void hangUntil(long time) {
     free = Math.max(free, time);
   }
@@ -40,7 +42,8 @@ public final class SimulatedWorker implements Worker {
         done,
         () -> {
           task.run();
-          // Other events may happen before the result is delivered.
+          // The result is delivered with a further delay, so that other events can happen between a
+          // task and its result.
           handedOver = Math.max(handedOver, done + duration.getAsLong() / 2);
           onLoop.at(handedOver, then);
         });

@@ -3,15 +3,15 @@ package io.quorate.simulation.world;
 /// A host as its operator knows it: its name, its address, and what it is used for.
 public final class Site {
   public enum Use {
-    /// Switched off, with an empty disk.
+    /// The host is switched off, and has an empty disk.
     SPARE,
-    /// Its node has an empty disk and no id yet.
+    /// The host's node has an empty disk and no id yet.
     JOINING,
-    /// Its node has an id in the cluster.
+    /// The host's node has an id in the cluster.
     MEMBER,
-    /// Its disk is lost or damaged, and has not been replaced yet.
+    /// The host's disk is lost or damaged, and has not been replaced yet.
     BROKEN,
-    /// Its node is removed, and its disk has not been wiped yet.
+    /// The host's node is removed from the cluster, and its disk has not been wiped yet.
     RETIRED
   }
 
@@ -19,15 +19,18 @@ public final class Site {
   public final String name;
   private final int number;
 
-  /// The number of times that it has moved to another address.
+  /// The number of times that the host has moved to another address.
   private int moves;
 
   public Use use;
 
-  /// The id that its flags give its node until that has joined.
+  /// The id that the host's flags give its node. The node uses this id until it has joined the
+  /// cluster.
   public long idByFlags;
 
-  /// @param number from 1
+  /// Creates the site of a host.
+  ///
+  /// @param number the number of the site, counted from 1
   Site(SimulatedHost host, int number, Use use) {
     this.host = host;
     this.name = "n" + number;
@@ -39,7 +42,7 @@ public final class Site {
     return url(moves);
   }
 
-  /// The address after its next move.
+  /// Returns the peer URL that the host will have after its next move.
   public String nextUrl() {
     return url(moves + 1);
   }
@@ -48,7 +51,7 @@ public final class Site {
     return "http://10.0.%s.%s:2380".formatted(move, number);
   }
 
-  /// Whether this is or was one of its addresses.
+  /// Returns whether a URL is or was an address of this host.
   boolean owns(String url) {
     return url.endsWith("." + number + ":2380");
   }

@@ -55,7 +55,7 @@ public final class Timeline {
 
   /// Runs the next event if it is due by the given time.
   ///
-  /// @return false if there is none; then the time advances to the given one
+  /// @return false if no event is due; the clock then advances to the given time
   public boolean step(long until) {
     var next = events.peek();
     if (next == null || next.time > until) {

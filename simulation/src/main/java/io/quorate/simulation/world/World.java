@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster with its whole environment, in one thread and virtual time, from one seed.
 public final class World {
+  /// The configuration of a simulated cluster.
+  ///
   /// @param nodes number of nodes
   /// @param learners number of learners, which are the last nodes
   /// @param protocol the consensus protocol of the group `default`
@@ -65,6 +67,8 @@ public final class World {
           200_000);
     }
 
+    /// Returns these settings with other size limits for the protocol.
+    ///
     /// @param window bytes of decided entries that a protocol machine keeps; with a small window,
     ///   followers catch up more often
     /// @param message maximum bytes of entries in one message
@@ -73,7 +77,8 @@ public final class World {
       return new Settings(nodes, learners, protocol, options, timing, now, journal, snapshotBytes);
     }
 
-    /// Voters with the default timing and limits of a real node.
+    /// Returns settings in which all nodes vote, and have the default timing and limits of a real
+    /// node.
     public static Settings ofProduction(int nodes, Protocol protocol) {
       return new Settings(
           nodes,
@@ -92,6 +97,8 @@ public final class World {
   /// @param self the node's id in `members`
   /// @param members the value of `--initial-cluster`
   public record Flags(long self, Members members, NodeSettings.Start start) {
+    /// Creates the flags of a founder or of a joining node.
+    ///
     /// @param joins whether `--initial-cluster-state` is `existing`
     public Flags(long self, Members members, boolean joins) {
       this(self, members, new NodeSettings.Start(joins, 0));
@@ -180,19 +187,19 @@ public final class World {
     flags.put(host.id(), now);
   }
 
-  /// Sets the listener for a node that has ended because it is removed. Its host is switched off
-  /// then.
+  /// Sets the listener that is called when a node has stopped because it was removed from the
+  /// cluster. The node's host is then switched off.
   void whenRemoved(Consumer<SimulatedHost> listener) {
     onRemoved = listener;
   }
 
-  /// Sets the listener for a step in which a machine journals or decides a stop-sign.
+  /// Sets the listener that is called when a protocol machine journals or decides a stop-sign.
   public void whenStopSign(Consumer<SimulatedHost> listener) {
     onStopSign = listener;
   }
 
-  /// Sets the listener for each replica after a turn of its node. It can ask for the digest of the
-  /// state.
+  /// Sets the listener that is called for each replica after each turn of its node's loop. The
+  /// listener can ask for the digest of the replica's state.
   public void whenTurned(BiConsumer<Group<?>, Supplier<OptionalLong>> listener) {
     onReplicaTurn = listener;
   }
@@ -207,8 +214,8 @@ public final class World {
     return new FirstEra(settings.protocol.name(), learners, settings.options);
   }
 
-  /// Chooses the group that [#leader()] and [#groupOf] refer to, and so the faults that aim at a
-  /// leader. It is `default` at first.
+  /// Chooses the group in focus, which [#leader()] and [#groupOf] refer to, and whose leader the
+  /// faults therefore target. It is `default` at first.
   public void focusOn(int group) {
     focus = group;
   }
@@ -337,8 +344,8 @@ public final class World {
     return operations;
   }
 
-  /// Schedules a crash at the given disk operation: the node that performs it, and a number of
-  /// others.
+  /// Schedules a crash at the disk operation with the given number. The node that performs that
+  /// operation crashes, and so do `others` further nodes.
   public void crashAt(long operation, int others, SimulatedDisk.Loss loss) {
     crashPoint = new CrashPoint(operation, others, loss);
   }
@@ -426,7 +433,7 @@ public final class World {
   public void run(long nanos) {
     long until = timeline.now() + nanos;
     while (timeline.step(until)) {
-      // Each event runs its own checks.
+      // The loop needs no body, because each event runs its own checks.
     }
   }
 
@@ -465,7 +472,8 @@ public final class World {
     return applied;
   }
 
-  /// Whether a host's replica of a group takes part in it.
+  /// Returns whether a host has a replica of the group, and the group has begun there, so that the
+  /// replica has a state.
   public static boolean hasBegun(SimulatedHost host, int number) {
     var group = replicaOf(host.node(), number);
     return group != null && group.replica().hasBegun();

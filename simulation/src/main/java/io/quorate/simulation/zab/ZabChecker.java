@@ -88,7 +88,7 @@ public final class ZabChecker extends ConsensusChecker<ZabFold> {
     zabCoverage.onSend(member, message);
   }
 
-  /// C8: the epochs in each message are the epochs of the sender's records.
+  /// Checks that the epochs in a message match the epochs in the sender's journal records (C8).
   private static void checkEpoch(Member<ZabFold> member, ZabMessage message) {
     var records = member.memory();
     boolean does =

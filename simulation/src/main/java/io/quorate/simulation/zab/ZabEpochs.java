@@ -29,12 +29,12 @@ final class ZabEpochs {
 
   /// The messages that a member has received since its last start.
   private static final class Received {
-    /// The members that have accepted each of its epochs.
+    /// For each epoch that this member has proposed, the members that have accepted it.
     final Map<Long, Set<ReplicaId>> accepted = new TreeMap<>();
 
     final Map<Long, Set<ReplicaId>> synchronised = new TreeMap<>();
 
-    /// The latest epoch for which it received COMMIT-LD.
+    /// The latest epoch for which this member has received COMMIT-LD.
     long established;
   }
 
@@ -165,8 +165,9 @@ final class ZabEpochs {
         to);
   }
 
-  /// A leader has completed discovery. Z1: a quorum has accepted its epoch, which has no other
-  /// leader. Z9: its history contains all entries that earlier epochs decided.
+  /// Checks a leader that has completed discovery. A quorum must have accepted its epoch, which
+  /// must have no other leader (Z1). Its history must contain all entries that earlier epochs
+  /// decided (Z9).
   private void onDiscovered(Member<ZabFold> member, long epoch) {
     var accepted = receivedBy(member).accepted.getOrDefault(epoch, Collections.emptySet());
     check(
@@ -198,7 +199,8 @@ final class ZabEpochs {
     initialEnds.put(epoch, member.memory().last());
   }
 
-  /// Z16: a quorum has entered the epoch and durably holds its initial history.
+  /// Checks that an epoch is really established: a quorum has entered it, and durably holds its
+  /// initial history (Z16).
   private void checkEstablished(Member<ZabFold> member, long epoch) {
     var synchronised = receivedBy(member).synchronised.getOrDefault(epoch, Collections.emptySet());
     check(

@@ -6,7 +6,7 @@ import io.quorate.consensus.Point;
 import io.quorate.consensus.zab.ZabRecord;
 import io.quorate.simulation.consensus.LogFold;
 
-/// A member's epochs and history according to its records.
+/// A Zab member's epochs and history, as its journal records give them.
 final class ZabFold extends LogFold<ZabFold> {
   long accepted;
   long current;
@@ -29,8 +29,8 @@ final class ZabFold extends LogFold<ZabFold> {
     }
   }
 
-  /// A machine starts. An entry of an epoch in the log proves that the log contains the epoch's
-  /// initial history.
+  /// Raises the epochs to that of the last log entry when a protocol machine starts. An entry of an
+  /// epoch in the log proves that the log contains the epoch's initial history.
   void begin() {
     long epoch = last().term();
     accepted = Math.max(accepted, epoch);

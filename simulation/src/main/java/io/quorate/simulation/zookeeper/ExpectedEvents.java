@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// The watches of one session as its client knows them, and the events that it must get (ZK3).
 /// Positions are indexes in the list of all events.
 final class ExpectedEvents {
-  /// In the order of `setWatches`.
+  /// The kinds of watches, in the order in which a `setWatches` request lists them.
   enum Kind {
     DATA,
     EXIST,
@@ -27,8 +27,8 @@ final class ExpectedEvents {
     final Kind kind;
     final String path;
 
-    /// The position from which this watch must get its events. It may get earlier ones too, because
-    /// the exact position at which some watches begin is unknown.
+    /// The position in the list of all events from which this watch must get its events. It may get
+    /// earlier ones too, because the exact position at which some watches begin is unknown.
     int due;
 
     Watch(Kind kind, String path, int due) {
@@ -54,12 +54,14 @@ final class ExpectedEvents {
   /// The position after the last event that has arrived on this connection.
   private int arrived;
 
-  /// @param all grows
+  /// Creates the expectations of a session without watches.
+  ///
+  /// @param all the list of all events of the tree, which keeps growing
   ExpectedEvents(List<ModelTree.Event> all) {
     this.all = all;
   }
 
-  /// A reply has set a watch.
+  /// Records a watch that a successful read has set.
   ///
   /// @param zxid the zxid of the read; [Long#MAX_VALUE] if it is not known
   void add(Kind kind, String path, long zxid) {
@@ -76,7 +78,8 @@ final class ExpectedEvents {
     return position;
   }
 
-  /// The client sees the state at a zxid.
+  /// Checks that all events up to a zxid have arrived before a reply that shows the client the
+  /// state at that zxid.
   void onReply(long zxid) {
     requireArrived(positionAfter(zxid), "the reply with zxid " + zxid);
   }
@@ -141,8 +144,9 @@ final class ExpectedEvents {
             .toList());
   }
 
-  /// As in ZooKeeper, lasting watches miss the changes between two connections. So does an exist
-  /// watch whose znode has come and gone.
+  /// Notes that the watches are set again on a new connection. As in ZooKeeper, persistent watches
+  /// miss the changes between two connections. So does an exists watch whose znode was created and
+  /// deleted meanwhile.
   void onWatchesSet() {
     watches.stream()
         .filter(each -> each.kind != Kind.DATA && each.kind != Kind.CHILDREN)

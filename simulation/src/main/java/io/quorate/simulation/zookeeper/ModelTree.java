@@ -15,18 +15,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/// The znodes at one zxid, by ZooKeeper's rules. Each write makes a copy.
+/// A model of the znodes at one zxid, which follows ZooKeeper's rules. Each write returns a changed
+/// copy.
 final class ModelTree {
-  /// @param body empty after an error
+  /// The reply that the model expects for a request.
+  ///
+  /// @param body the encoded result, which is empty after an error
   record Reply(long zxid, int error, Bytes body) {}
 
   record Event(long zxid, EventType type, String path) {}
 
   /// The result of a write.
   ///
-  /// @param tree the same as before if the write has failed
+  /// @param tree the tree after the write, which is unchanged if the write has failed
   record Step(ModelTree tree, Reply reply) {}
 
+  /// A znode of the model.
+  ///
   /// @param cversion counts the creates and deletes of children
   /// @param changedAt the last zxid at which any field has changed
   private record Node(
@@ -108,7 +113,7 @@ final class ModelTree {
         .toList();
   }
 
-  // Writes
+  // The methods below apply writes to the model.
 
   Step write(TreeRequest.Write write, long session, long time, boolean hasSpace) {
     var next = next();
@@ -239,7 +244,8 @@ final class ModelTree {
     return next;
   }
 
-  /// Returns this tree unless the znode is an emptied container, and unchanged since a zxid.
+  /// Returns the tree without the znode at `path` if that is an emptied container that has not
+  /// changed since the zxid `seenAt`. Otherwise returns this tree.
   ModelTree sweep(String path, long seenAt) {
     var node = nodes.get(path);
     if (node == null || node.changedAt != seenAt || !isDue(path)) {
@@ -255,7 +261,7 @@ final class ModelTree {
     return node.mode == Operation.Create.CONTAINER && node.made > 0 && childrenOf(path).isEmpty();
   }
 
-  // Reads
+  // The methods below answer reads from the model.
 
   Reply read(TreeRequest.Read read) {
     var node = nodes.get(read.path());

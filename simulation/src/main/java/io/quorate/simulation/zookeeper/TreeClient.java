@@ -23,9 +23,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A client of ZooKeeper. It pings, closes a silent connection, and reconnects with its session and
-/// its watches. It repeats only the write on which it [insists][#insistOn]. Each reply is checked
-/// against the model (ZK2).
+/// A simulated ZooKeeper client. It pings, closes a silent connection, and reconnects with its
+/// session and its watches. It repeats no write except the one that was passed to [#insistOn]. Each
+/// reply is checked against the model (ZK2).
 public final class TreeClient {
   static final long TIMEOUT = 4_000_000_000L;
 
@@ -34,10 +34,13 @@ public final class TreeClient {
   private static final int EVENT_XID = -1;
   private static final int PING_XID = -2;
 
-  /// @param currentZxid for `sync`: the highest zxid that a client had seen when it was sent
+  /// A request that waits for its reply.
+  ///
+  /// @param currentZxid the highest zxid that any client had seen when the request was sent; used
+  ///   to check `sync`
   private record Pending(int xid, TreeRequest request, long currentZxid) {}
 
-  /// One connection.
+  /// One connection of the client to a node.
   final class Link implements TreeSocket.Receiver {
     private final SimulatedHost host;
     private final TreeSocket socket;
@@ -67,7 +70,7 @@ public final class TreeClient {
                   .noneMatch(each -> each.number() == group && each.fitness().refusal() == null);
     }
 
-    /// Whether the client has seen a later connection succeed.
+    /// Returns whether the client has seen a later connection succeed after this one.
     boolean isReplaced() {
       return number < lastConnected;
     }
@@ -117,13 +120,13 @@ public final class TreeClient {
   private int lastXid;
   private long lastZxid;
 
-  /// The next read must see this zxid, because of a `sync`.
+  /// The lowest zxid that the client's next read must see, because of an earlier `sync`.
   private long syncedZxid;
 
   private long frozenUntil;
 
-  /// Whether it sends requests right behind its request to reconnect, as ZooKeeper's client with
-  /// Netty does.
+  /// Whether the client sends requests right after its request to reconnect, without waiting for
+  /// the reply, as ZooKeeper's client with Netty does.
   private boolean isEager;
 
   private TreeRequest.@Nullable Write insisted;
@@ -132,7 +135,7 @@ public final class TreeClient {
   private int unknown;
   private int notified;
 
-  /// Begins to connect.
+  /// Creates a client, which begins to connect at once.
   public TreeClient(
       SimulatedCluster cluster, Draw draw, TreeHistory history, Supplier<SimulatedHost> hosts) {
     this.world = cluster.world;
@@ -190,7 +193,7 @@ public final class TreeClient {
     return isEager && session != 0;
   }
 
-  // What a workload or a scenario does
+  // The methods below let a workload or a scenario drive the client.
 
   public boolean isConnected() {
     return link != null && link.isConnected;
@@ -200,7 +203,7 @@ public final class TreeClient {
     return link != null && link.isConnected && link.pending.isEmpty();
   }
 
-  /// 0 while it has none.
+  /// Returns the id of the client's session, or 0 while it has none.
   public long session() {
     return session;
   }
@@ -213,12 +216,12 @@ public final class TreeClient {
     return unknown;
   }
 
-  /// The number of events that it has got.
+  /// Returns the number of watch events that the client has received.
   public int notified() {
     return notified;
   }
 
-  /// From now on, it does not wait for the reply to a reconnect before it sends requests.
+  /// Makes the client send requests without waiting for the reply to a reconnect, from now on.
   public void beEager() {
     isEager = true;
   }
@@ -237,7 +240,7 @@ public final class TreeClient {
     return password;
   }
 
-  /// Begins a new connection now, whose requests arrive only after this time.
+  /// Opens a new connection now, whose requests reach the node only after the given delay.
   public void reconnect(long delayNanos) {
     if (now() >= frozenUntil) {
       disconnect();
@@ -245,12 +248,12 @@ public final class TreeClient {
     }
   }
 
-  /// Later connections go to this host.
+  /// Makes the client open all later connections to the given host.
   public void use(SimulatedHost host) {
     hosts = () -> host;
   }
 
-  /// Does nothing without a connection.
+  /// Sends a request, or does nothing if the client has no connection.
   public void send(TreeRequest request) {
     if (link != null && (link.isConnected || sendsEarly()) && now() >= frozenUntil) {
       int xid = ++lastXid;
@@ -269,7 +272,7 @@ public final class TreeClient {
     }
   }
 
-  /// The outcome of its pending requests stays unknown.
+  /// Closes the client's connection. The outcome of the pending requests stays unknown.
   public void disconnect() {
     if (link != null) {
       unknown +=
@@ -282,13 +285,14 @@ public final class TreeClient {
     }
   }
 
-  /// The client does nothing for this time, as in a long pause of its process.
+  /// Disconnects the client and keeps it idle for the given time, as in a long pause of its
+  /// process.
   public void freeze(long nanos) {
     disconnect();
     frozenUntil = Math.max(frozenUntil, now() + nanos);
   }
 
-  /// The client ends without closing its session.
+  /// Stops the client for good, without closing its session.
   public void die() {
     disconnect();
     frozenUntil = Long.MAX_VALUE;
@@ -306,7 +310,8 @@ public final class TreeClient {
     }
   }
 
-  /// Whether the client has this session, and has heard of it so recently that it acts on it.
+  /// Returns whether the client relies on the given session: it is connected with that session, and
+  /// has heard from its node so recently that it assumes that the session is alive.
   boolean reliesOn(long id) {
     return id == session
         && link != null
@@ -315,7 +320,7 @@ public final class TreeClient {
         && now() - link.nodeSentAt < READ_TIMEOUT;
   }
 
-  // Replies and events
+  // The methods below handle replies and watch events.
 
   private void onFrame(Link from, WireReader in) throws MalformedException {
     if (!from.isConnected) {
@@ -376,7 +381,7 @@ public final class TreeClient {
     }
   }
 
-  /// The next connection opens a new session.
+  /// Disconnects and forgets the session, so that the next connection opens a new session.
   private void forgetSession() {
     disconnect();
     session = 0;

@@ -21,14 +21,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All states of a tree, by the commands that its replicas apply.
+/// Records all states of a tree, by running the commands that its replicas apply on a model.
 public final class TreeHistory {
   /// A write that a client has sent.
   private static final class Sent {
     final TreeRequest.Write request;
     final TreeClient.Link link;
 
-    /// Null until a replica has applied it.
+    /// The model's reply to the write, or null until a replica has applied the write.
     ModelTree.@Nullable Reply reply;
 
     Sent(TreeRequest.Write request, TreeClient.Link link) {
@@ -42,14 +42,14 @@ public final class TreeHistory {
     int lastAppliedXid;
     boolean hasEnded;
 
-    /// Null until the client knows that it has this session.
+    /// The client that owns the session, or null until the client knows that it has this session.
     @Nullable TreeClient client;
   }
 
   private final Coverage coverage;
   private final boolean hasSoundClocks;
 
-  /// By zxid, from 1 on.
+  /// The state of the tree at each zxid, beginning with zxid 1.
   private final List<ModelTree> states = new ArrayList<>(List.of(new ModelTree()));
 
   private final List<ModelTree.Event> events = new ArrayList<>();
@@ -60,7 +60,9 @@ public final class TreeHistory {
 
   private boolean isOver;
 
-  /// @param hasSoundClocks false if a clock jumps, which may end a session early
+  /// Creates the history of an empty tree.
+  ///
+  /// @param hasSoundClocks false if a node's clock jumps, which may end a session early
   public TreeHistory(Coverage coverage, boolean hasSoundClocks) {
     this.coverage = coverage;
     this.hasSoundClocks = hasSoundClocks;
@@ -95,11 +97,14 @@ public final class TreeHistory {
         });
   }
 
-  /// Later commands are not checked, such as the commands of a recovery.
+  /// Stops following the tree, so that later commands, such as those of a recovery, are not
+  /// checked.
   public void end() {
     isOver = true;
   }
 
+  /// Runs a command that a replica has applied on the model.
+  ///
   /// @param isFull whether the alarm `NOSPACE` is raised when the command is applied. The alarm may
   ///   have been raised after the command was proposed, so the command's own flag for space is not
   ///   enough
@@ -112,7 +117,7 @@ public final class TreeHistory {
           if (packet.operation() instanceof Operation.Write) {
             tree = onWrite(tree, writes, packet.xid(), writes.hasSpace() && !isFull);
           } else {
-            coverage.record("read between writes of a tree"); // its client checks the reply
+            coverage.record("read between writes of a tree"); // the client checks the read's reply
           }
         }
       }
@@ -197,7 +202,7 @@ public final class TreeHistory {
     return sessions.computeIfAbsent(id, _ -> new Session());
   }
 
-  // For clients
+  // The methods below are called by the simulated clients.
 
   void onSession(long id, TreeClient client) {
     session(id).client = client;
@@ -211,7 +216,8 @@ public final class TreeHistory {
     session(id).writes.put(xid, new Sent(request, link));
   }
 
-  /// Null if no replica has applied the write.
+  /// Returns the model's reply to a write of a session, or null if no replica has applied the
+  /// write.
   ModelTree.@Nullable Reply replyTo(long id, int xid) {
     return requireNonNull(session(id).writes.get(xid)).reply;
   }

@@ -32,7 +32,9 @@ public sealed interface TreeRequest {
 
   sealed interface Write extends TreeRequest {}
 
-  /// @param mode as in ZooKeeper, without the modes that have a TTL
+  /// A request to create a znode.
+  ///
+  /// @param mode ZooKeeper's create mode; the modes with a TTL are not used
   record Create(String path, String data, int mode, Acl acl) implements Write {
     public Create(String path, String data, int mode) {
       this(path, data, mode, Acl.OPEN);
@@ -95,6 +97,8 @@ public sealed interface TreeRequest {
     }
   }
 
+  /// A request to read one znode, which may set a watch.
+  ///
   /// @param opCode `exists`, `getData`, or `getChildren` with the `Stat`
   record Read(int opCode, String path, boolean watches) implements TreeRequest {
     @Override
@@ -117,7 +121,10 @@ public sealed interface TreeRequest {
     }
   }
 
-  /// @param paths for each kind of watch, in the order of the request
+  /// A request that sets a session's watches again after a reconnect.
+  ///
+  /// @param paths the watched paths for each kind of watch, in the order in which the request lists
+  ///   the kinds
   record SetWatches(long zxid, List<List<String>> paths) implements TreeRequest {
     @Override
     public int opCode() {
@@ -143,7 +150,7 @@ public sealed interface TreeRequest {
     }
   }
 
-  /// A ping, or the end of the session.
+  /// A request without a body: a ping, or a request to close the session.
   record Empty(int opCode) implements TreeRequest {
     @Override
     public void writeBody(WireWriter out) {}

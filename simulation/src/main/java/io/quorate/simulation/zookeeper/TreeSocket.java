@@ -23,6 +23,8 @@ final class TreeSocket {
   private static final long LATENCY = 200_000;
 
   interface Receiver {
+    /// Receives frames from the node.
+    ///
     /// @param sentAt the true time at which the node has sent them
     void onFrames(Bytes frames, long sentAt);
 
@@ -36,7 +38,8 @@ final class TreeSocket {
   private final @Nullable Node<Outcome> node;
   private final NodeEnd end = new NodeEnd();
 
-  /// No message arrives before these times.
+  /// The earliest time at which the next request may arrive at the node. The next field is the same
+  /// for responses at the client.
   private long nextRequest;
 
   private long nextResponse;
@@ -66,17 +69,18 @@ final class TreeSocket {
     });
   }
 
-  /// Requests that are under way still arrive.
+  /// Closes the connection from the client's side. Requests that are under way still arrive.
   void close() {
     toNode(() -> end.tell(StreamRpc.Requests::onCancel, true));
   }
 
-  /// Requests arrive only after this time, perhaps when the client has long given up.
+  /// Holds the client's requests back for the given time, so that they may arrive long after the
+  /// client has given up.
   void holdRequests(long nanos) {
     nextRequest = Math.max(nextRequest, world.timeline().now() + nanos);
   }
 
-  /// The client reads nothing for this time.
+  /// Makes the client read no responses for the given time.
   void holdResponses(long nanos) {
     nextResponse = Math.max(nextResponse, world.timeline().now() + nanos);
     toNode(() -> end.isReady = false);
@@ -112,7 +116,7 @@ final class TreeSocket {
     world.timeline().at(nextResponse, event);
   }
 
-  /// Stands in for the listener.
+  /// The node's end of the connection. It stands in for the server's ZooKeeper listener.
   private final class NodeEnd implements StreamRpc.Responses {
     final Deque<Runnable> events = new ArrayDeque<>();
     StreamRpc.@Nullable Requests requests;

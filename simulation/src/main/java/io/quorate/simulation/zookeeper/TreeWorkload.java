@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Three clients of ZooKeeper work on a few znodes. Their connections stall and break, and they
-/// pause for longer than their sessions last.
+/// A workload in which three ZooKeeper clients work on a few znodes. Their connections stall and
+/// break, and the clients pause for longer than their sessions last.
 public final class TreeWorkload implements Workload {
   public static final String GROUP = "tree";
 
@@ -36,7 +36,9 @@ public final class TreeWorkload implements Workload {
   private final List<TreeClient> clients = new ArrayList<>();
   private int values;
 
-  /// @param hasSoundClocks false if a clock jumps
+  /// Creates the workload.
+  ///
+  /// @param hasSoundClocks false if a node's clock jumps during the run
   public TreeWorkload(SimulatedCluster cluster, Draw draw, boolean hasSoundClocks) {
     this.cluster = cluster;
     this.world = cluster.world;
@@ -105,7 +107,7 @@ public final class TreeWorkload implements Workload {
   }
 
   private TreeRequest.Write write() {
-    // Some values go to value files.
+    // Some values are long enough to be stored in value files.
     var data = "v" + ++values + (draw.chance(0.2) ? "-".repeat(40) : "");
     int choice = draw.below(10);
     if (choice < 4) {
@@ -142,8 +144,8 @@ public final class TreeWorkload implements Workload {
         client.disconnect();
       }
       case 9, 10 -> {
-        // This request to reconnect arrives after the next one, and the connection's end even
-        // later.
+        // This fault delays a request to reconnect so that it arrives after the client's next one.
+        // The end of the delayed connection arrives even later.
         long delay = draw.below(500 * MILLISECOND);
         client.reconnect(delay);
         act(client);
@@ -162,7 +164,7 @@ public final class TreeWorkload implements Workload {
     var last = newClient();
     await("the end of the dead sessions", () -> last.isConnected() && sessionsAre(1));
     await("the sweep", () -> history.newest().paths().stream().noneMatch(history.newest()::isDue));
-    // The model has no ephemerals now, and the tree must equal it.
+    // All ephemeral znodes are now gone from the model, and the real tree must equal the model.
     readAll(last);
     last.send(new TreeRequest.Empty(OpCode.CLOSE_SESSION));
     last.die();
@@ -170,8 +172,8 @@ public final class TreeWorkload implements Workload {
     history.end();
   }
 
-  /// The client never reads the reply to one reconnect, and begins each later connection with a
-  /// write (ZK5).
+  /// Checks that a client's write is answered although the client never reads the reply to one
+  /// reconnect, and begins each later connection with that write (ZK5).
   private void writeAfterAMissedReply(TreeClient client) {
     await("a connection", client::isIdle);
     client.reconnect(0);

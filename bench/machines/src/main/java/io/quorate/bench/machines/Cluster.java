@@ -55,7 +55,8 @@ final class Cluster implements AutoCloseable {
     return answer;
   }
 
-  /// Waits until some of the processes give an answer, and returns them.
+  /// Waits until exactly `count` processes give the expected answer to a request, and returns those
+  /// processes.
   private List<Process> await(int count, String request, Object answer)
       throws IOException, InterruptedException {
     for (long start = System.nanoTime(); System.nanoTime() - start < PATIENCE.toNanos(); ) {

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 interface Counter {
   boolean leads();
 
-  /// Adds one. Only the leader gets this call.
+  /// Adds one to the counter. This method is called only on the leader.
   CompletableFuture<?> increment();
 
   /// The value of this replica, which may lag.

@@ -58,7 +58,7 @@ public final class Main implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     for (int round = 1; round <= rounds; round++) {
-      // The order alternates, because the speed of a machine drifts.
+      // The order of the systems alternates between rounds, because the speed of a machine drifts.
       for (var product : round % 2 == 1 ? systems : systems.reversed()) {
         System.err.printf("round %s of %s: %s%n", round, rounds, product.label);
         measure(product);
@@ -118,7 +118,7 @@ public final class Main implements Callable<Integer> {
         "| " + label + " | " + String.join(" | ", IN_FLIGHT.stream().map(cells).toList()) + " |");
   }
 
-  /// The median of the rounds, and their range.
+  /// Formats a table cell with the median and the range of the rounds' results.
   private static String cell(List<Double> values, Function<Double, String> format) {
     var sorted = values.stream().sorted().toList();
     double median = (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;

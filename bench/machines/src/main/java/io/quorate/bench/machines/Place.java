@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /// Where a replica runs. Each replica has two ports on loopback: one for peers, and the next one
 /// for clients.
 ///
-/// @param index from 0 to 2
+/// @param index the number of the replica, from 0 to 2
 record Place(int index, int firstPort, Path directory) {
   static final int REPLICAS = 3;
   static final String HOST = "127.0.0.1";

@@ -14,6 +14,8 @@ enum Product {
     this.label = label;
   }
 
+  /// Starts one replica of this system's counter.
+  ///
   /// @param protocol the protocol of Quorate's group
   Counter start(Place place, String protocol) throws IOException {
     return switch (this) {

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// A machine on an embedded node, with the default settings.
+/// A counter on Quorate: a state machine on an embedded node, with the default settings.
 final class QuorateCounter implements Counter {
   private static final String GROUP = "counter";
 

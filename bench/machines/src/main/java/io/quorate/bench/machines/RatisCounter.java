@@ -25,7 +25,8 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.TimeDuration;
 
-/// A counter on Ratis. Commands go to the server within the process. It takes no snapshots.
+/// A counter on Ratis. Commands go directly to the server in the same process. The counter takes no
+/// snapshots.
 final class RatisCounter implements Counter {
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
   private static final Message ONE =
@@ -35,8 +36,8 @@ final class RatisCounter implements Counter {
   private final AtomicLong calls = new AtomicLong();
   private final ClientId client = ClientId.randomId();
 
-  /// The server's method blocks until the entry is appended. With one caller, no entries would
-  /// share a write.
+  /// The threads that submit commands, one per command. Ratis's method for submitting blocks until
+  /// the entry is appended, so with only one thread no entries would share a disk write.
   private final Executor callers = Executors.newVirtualThreadPerTaskExecutor();
 
   private final RaftServer server;
@@ -76,13 +77,14 @@ final class RatisCounter implements Counter {
     RaftServerConfigKeys.setStorageDir(settings, List.of(place.data().toFile()));
     GrpcConfigKeys.Server.setHost(settings, Place.HOST);
     GrpcConfigKeys.Server.setPort(settings, place.peerPort());
-    // These two are faster than the defaults, and as durable.
+    // Ratis is faster with the next two settings than with its defaults, and just as durable.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(settings, false);
     RaftServerConfigKeys.Log.setLogMetadataEnabled(settings, false);
-    // The others wait this long too. With the default of 150 ms, a busy leader loses its role.
+    // The election timeout is as long as in the other systems. With Ratis's default of 150 ms, a
+    // busy leader loses its role.
     RaftServerConfigKeys.Rpc.setTimeoutMin(settings, TimeDuration.ONE_SECOND);
     RaftServerConfigKeys.Rpc.setTimeoutMax(settings, TimeDuration.ONE_SECOND.multiply(2));
-    // By default it keeps each answer for a minute, which fills the heap.
+    // By default, Ratis's retry cache keeps each answer for a minute, which fills the heap.
     RaftServerConfigKeys.RetryCache.setExpiryTime(settings, TimeDuration.ONE_SECOND.multiply(5));
     return settings;
   }

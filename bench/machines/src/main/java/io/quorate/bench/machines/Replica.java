@@ -12,15 +12,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The process of one replica. It answers each line of its input with one line, and ends with its
-/// input.
+/// The process of one replica. It answers each line of its standard input with one line, and exits
+/// when the input ends.
 final class Replica {
   private Replica() {}
 
+  /// Starts the replica, and answers requests until the input ends.
+  ///
   /// @param arguments the product, Quorate's protocol, and the components of a [Place]
   public static void main(String[] arguments) {
     var answers = System.out;
-    System.setOut(System.err); // libraries print too
+    System.setOut(System.err); // keeps libraries' output out of the answers
     try {
       var place =
           new Place(
@@ -47,7 +49,8 @@ final class Replica {
     };
   }
 
-  /// One thread keeps commands in flight.
+  /// Increments the counter for the given time, with one thread that keeps `inFlight` commands in
+  /// flight.
   ///
   /// @return the number of answers, and the nanoseconds until the last one
   private static String load(Counter counter, int inFlight, Duration length)

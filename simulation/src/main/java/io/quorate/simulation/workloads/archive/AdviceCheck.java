@@ -46,8 +46,8 @@ final class AdviceCheck {
   private final Caller caller;
   private final Draw draw;
 
-  /// The keys of the group before each acknowledged change, by the text of [#describe]. Each key is
-  /// put once, and deleted at most once.
+  /// The keys of the group before each acknowledged change, indexed by the text that [#describe]
+  /// gives the change. Each key is put once, and deleted at most once.
   private final Map<String, List<String>> keysBefore = new TreeMap<>();
 
   private final Deque<String> undeleted = new ArrayDeque<>();
@@ -94,8 +94,8 @@ final class AdviceCheck {
     return (isDelete ? "delete of " : "put of ") + key;
   }
 
-  /// Makes a change, in a transaction that first reads all keys, to learn the state just before the
-  /// change.
+  /// Changes the group in a transaction that first reads all keys, in order to learn the state just
+  /// before the change.
   private void change(SimulatedHost host, String description, RequestOp.Builder change) {
     var any = ByteString.copyFrom(new byte[1]);
     var read = RangeRequest.newBuilder().setKey(any).setRangeEnd(any);

@@ -46,7 +46,10 @@ public final class ArchiveWorkload implements Workload {
   /// The digests of the replicas' states, by group and applied index.
   private final Map<Integer, Map<Long, Long>> digests = new TreeMap<>();
 
-  /// @param checkMoment checks the invariants that other workloads keep across groups
+  /// Creates the workload.
+  ///
+  /// @param checkMoment checks a restored state against the invariants that other workloads keep
+  ///   across groups
   public ArchiveWorkload(
       SimulatedCluster cluster, Draw draw, Consumer<Map<String, RangeResponse>> checkMoment) {
     this.world = cluster.world;
@@ -133,9 +136,9 @@ public final class ArchiveWorkload implements Workload {
   public void finish() {
     backup.killAfter(-1);
     restart();
-    // The check of the advice makes its own changes, because the faults leave few changes of one
-    // group in the archive. The time that it takes also suffices for the backup command to list its
-    // directory.
+    // The [AdviceCheck] makes its own changes now, because the faults leave few changes of one
+    // group in the archive. The time that this takes also suffices for the backup command to list
+    // its directory.
     advice.begin(world.timeline().now() + CALM - SECOND);
     world.timeline().in(draw.below(CALM / 2), () -> backup.stepClock(-draw.below(10_000)));
     world.run(CALM);
@@ -180,7 +183,9 @@ public final class ArchiveWorkload implements Workload {
     advice.check(backup);
   }
 
-  /// @param complete each group must have its entries up to this time
+  /// Restores one mark, and checks the state of each group.
+  ///
+  /// @param complete the time up to which each group must have its entries
   private void checkMark(MomentId id, long complete) throws IOException {
     try (var extraction = backup.extract(id)) {
       var replay = extraction.replay();

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A backup host with its disk. It runs the real archiver, and the real replay on stores in memory.
 public final class SimulatedBackup {
-  /// The start of a world, in milliseconds since 1970.
+  /// The wall-clock time at which a simulated world starts, in milliseconds since 1970.
   private static final long EPOCH = 1_800_000_000_000L;
 
   private static final Compression UNPACKED =
@@ -65,7 +65,7 @@ public final class SimulatedBackup {
 
   public final SimulatedFiles files;
 
-  /// The lines of all commands and replays.
+  /// The lines that all backup commands and replays have logged.
   public final List<String> log = new ArrayList<>();
 
   private final World world;
@@ -78,7 +78,9 @@ public final class SimulatedBackup {
   private boolean areBasesStalled;
   private String refusal = "";
 
-  /// @param caller may call as `root`
+  /// Creates a backup host with an empty disk.
+  ///
+  /// @param caller a caller that has the rights of `root`
   public SimulatedBackup(World world, Caller caller, Draw draw) {
     this.world = world;
     this.caller = caller;
@@ -100,7 +102,7 @@ public final class SimulatedBackup {
     clockError += millis;
   }
 
-  // The command
+  // The methods below control the backup command.
 
   public void start(Archiver.Settings settings) {
     var started = new SimulatedCommand(this, world, caller, draw.split());
@@ -114,7 +116,7 @@ public final class SimulatedBackup {
     return command != null;
   }
 
-  /// The command ends, and its host may lose what was not forced.
+  /// Kills the backup command. Its host may lose the writes that were not forced to disk.
   public void kill() {
     if (command != null) {
       command.end();
@@ -125,7 +127,8 @@ public final class SimulatedBackup {
     files.disk().crash(draw.pick(List.of(SimulatedDisk.Loss.values())));
   }
 
-  /// The same before a later operation on a file.
+  /// Arranges that the backup command is killed after the given number of further file operations.
+  /// A negative number cancels that.
   public void killAfter(int operations) {
     files.killAfter(operations);
   }
@@ -135,17 +138,18 @@ public final class SimulatedBackup {
     return requireNonNull(run).status();
   }
 
-  /// See [Status#markTime]; 0 unless a running command has written a moment.
+  /// Returns the [Status#markTime] of the backup command, or 0 if no command is running or it has
+  /// not written a restore point yet.
   public long markTime() {
     return run == null || status().end() == null ? 0 : status().markTime();
   }
 
-  /// Lets all calls for some groups fail.
+  /// Makes all of the backup command's calls for the given groups fail.
   public void stall(IntPredicate groups) {
     isStalled = groups;
   }
 
-  /// Lets all bases fail.
+  /// Sets whether all attempts to take a base backup fail.
   public void stallBases(boolean areStalled) {
     areBasesStalled = areStalled;
   }
@@ -167,12 +171,12 @@ public final class SimulatedBackup {
     refusal = why;
   }
 
-  /// Why the command has ended by itself; empty if it has not.
+  /// Returns why the backup command has ended by itself, or an empty string if it has not.
   public String refusal() {
     return refusal;
   }
 
-  // The replay
+  // The methods below read and replay the archive.
 
   public List<Archive> archives() throws IOException {
     return Archives.in(files, UNPACKED);
@@ -184,7 +188,7 @@ public final class SimulatedBackup {
     return Catalog.read(Archives.current(all).orElseGet(all::getFirst));
   }
 
-  /// The marks that can be restored in their order, with their times.
+  /// Returns the marks that can be restored, in order, each with its time.
   public Map<MomentId, Long> marks() throws IOException, DamagedFileException {
     Map<MomentId, Long> times = new LinkedHashMap<>();
     long reached = 0;
@@ -222,7 +226,7 @@ public final class SimulatedBackup {
         });
   }
 
-  /// Extracts all groups.
+  /// Extracts the state of all groups at the given time from the archive.
   public Extraction extract(long time) throws IOException {
     return Extraction.at(ports(), catalog(), time, null);
   }

@@ -23,8 +23,8 @@ import java.io.IOException;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
-/// One process of `quorate backup run`: its loop, and its calls to the nodes. The network between
-/// the nodes may be cut while the command reaches all of them.
+/// Simulates one process of `quorate backup run`: its loop, and its calls to the nodes. The command
+/// may reach all nodes even while the network between them is cut.
 final class SimulatedCommand implements Loop, Source {
   private static final long MILLISECOND = 1_000_000;
   private static final long TIMEOUT_MILLIS = 2_000;
@@ -36,7 +36,8 @@ final class SimulatedCommand implements Loop, Source {
   private final Draw draw;
   private boolean isOver;
 
-  /// The node that calls go to unless they name one. As in the client, a failure chooses another.
+  /// The node to which calls go unless they name a node. As in the real client, another node is
+  /// chosen after a failure.
   private int preferred;
 
   SimulatedCommand(SimulatedBackup backup, World world, Caller caller, Draw draw) {
@@ -126,7 +127,7 @@ final class SimulatedCommand implements Loop, Source {
       after(100, () -> failed.accept("the test has stalled the bases"));
       return;
     }
-    // As the real client does, it skips the nodes that are down.
+    // Like the real client, the command skips the nodes that are down.
     var host = world.host(preferred % nodes());
     for (int next = 1; next < nodes() && !host.isUp(); next++) {
       host = world.host((preferred + next) % nodes());
@@ -148,7 +149,8 @@ final class SimulatedCommand implements Loop, Source {
     }
   }
 
-  /// Ends once: with an answer, a crash of the node, or a timeout.
+  /// A call of the backup command to a node. It ends exactly once: with an answer, a crash of the
+  /// node, or a timeout.
   private final class Call {
     private final Consumer<String> failed;
     private boolean hasEnded;

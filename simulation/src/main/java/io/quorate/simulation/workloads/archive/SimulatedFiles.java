@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /// The files of an archive on a simulated disk.
 public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environment {
-  /// Ends the command within an operation.
+  /// Thrown inside a file operation to simulate that the backup command is killed there.
   static final class KilledException extends RuntimeException {}
 
   private static final long FULL_BYTES = 8 << 10;
@@ -31,7 +31,7 @@ public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environ
     return disk;
   }
 
-  /// Another program deletes a file.
+  /// Deletes a file of the archive, as if another program had done so.
   public void lose(String name) {
     int left = operationsLeft;
     operationsLeft = -1;
@@ -72,7 +72,8 @@ public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environ
     var file = disk.open(name);
     disk.forceDirectory("");
     return new Output() {
-      // A full disk takes the first part of a write.
+      // Appends the bytes. If the disk fills up, the part that fits is written before the append
+      // fails.
       @Override
       public void append(Bytes bytes) throws IOException {
         int fitting = (int) Math.min(bytes.length(), disk.space().free());
@@ -116,7 +117,8 @@ public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environ
     return disk.space().free() < FULL_BYTES;
   }
 
-  // The callbacks of the disk to its host. No file is appended to in the background.
+  // The methods below are the callbacks of the simulated disk to its host. The archive appends to
+  // no file in the background.
 
   @Override
   public void onWrite(String what) {

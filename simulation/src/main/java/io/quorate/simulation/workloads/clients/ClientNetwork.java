@@ -38,21 +38,24 @@ public final class ClientNetwork implements Transport {
   private static final long LATENCY = 200_000;
   public static final Status BROKEN = Status.UNAVAILABLE.withDescription("lost the connection");
 
-  /// Sees the messages of the client.
+  /// Observes the messages that the client sends and receives.
   public interface Tap {
     default void onRequest(Object request, Rpc.Metadata metadata) {}
 
+    /// Called when a response arrives for the client.
+    ///
     /// @param sent the true time at which the call began
     /// @param delivery passes the response to the client
     default void onResponse(Object response, long sent, Runnable delivery) {
       delivery.run();
     }
 
-    /// A call is about to end at the client, which handles the response of a unary call only now.
-    /// Responses of other calls may have arrived since that one.
+    /// Called just before a call ends at the client. The client handles the response of a unary
+    /// call only at this point, so responses of other calls may have arrived in between.
     default void beforeClose(Object lastResponse) {}
 
-    /// Returns the status that the client gets.
+    /// Called when a call ends. Returns the status that the client gets, which may replace the real
+    /// one.
     default Status onClose(Rpc.Metadata metadata, Status status) {
       return status;
     }
@@ -64,12 +67,13 @@ public final class ClientNetwork implements Transport {
   private final Consumer<Runnable> onClient;
   private final Set<Socket> sockets = new LinkedHashSet<>();
 
-  /// The end of the silence of each link, by the id of its host.
+  /// The time until which each silent link holds requests back, by the id of its host. The next
+  /// field is the same for responses.
   private final Map<Long, Long> requestsHeld = new TreeMap<>();
 
   private final Map<Long, Long> responsesHeld = new TreeMap<>();
 
-  /// The round trip to each host that is far away, by its id.
+  /// The round-trip time from the client to each distant host, by the id of the host.
   private final Map<Long, Long> roundTrips = new TreeMap<>();
 
   private Tap tap = new Tap() {};
@@ -77,6 +81,8 @@ public final class ClientNetwork implements Transport {
   private boolean isForbidden;
   private long lastArrival;
 
+  /// Creates the network of one client.
+  ///
   /// @param onClient runs an event in the client's process
   ClientNetwork(World world, Caller caller, Draw draw, Consumer<Runnable> onClient) {
     this.world = world;
@@ -94,12 +100,14 @@ public final class ClientNetwork implements Transport {
     roundTrips.put(host.id(), roundTrip);
   }
 
-  /// The nodes offer this client only etcd's services.
+  /// Makes the nodes offer only etcd's services to this client, as if they were etcd servers.
   public void imitateEtcd() {
     hidesOwnServices = true;
   }
 
-  /// @param way as seen from the node
+  /// Makes the link to a host hold its messages back for the given time.
+  ///
+  /// @param way the direction that is silent, as seen from the node
   public void silence(SimulatedHost host, Fault.Way way, long nanos) {
     if (way != Fault.Way.OUT) {
       requestsHeld.merge(host.id(), now() + nanos, Math::max);
@@ -118,7 +126,7 @@ public final class ClientNetwork implements Transport {
     List.copyOf(sockets).forEach(Socket::onBreak);
   }
 
-  /// Strikes one random fault that lasts at most this long.
+  /// Injects one random fault of the connections, which lasts at most `most` nanoseconds.
   public void disturb(long most) {
     if (draw.chance(0.2)) {
       reset();

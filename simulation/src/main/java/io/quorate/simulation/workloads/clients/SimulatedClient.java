@@ -23,8 +23,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 
-/// A process with the real core of the Java client. It has a clock of its own, and may pause
-/// without noticing. Meanwhile, responses and timers wait.
+/// A simulated process that runs the real core of the Java client. It has a clock of its own, and
+/// may be paused without noticing. During a pause, its responses and timers wait.
 public final class SimulatedClient implements Loop {
   private final Timeline timeline;
   private final Draw draw;
@@ -32,18 +32,21 @@ public final class SimulatedClient implements Loop {
   private final ClientNetwork network;
   private final ClientCore core;
 
-  /// What has become due during a pause, in order.
+  /// The actions that have become due while the client was paused, in order.
   private final Deque<Runnable> due = new ArrayDeque<>();
 
   private long pausedUntil;
 
-  /// The time that the monotonic clock has missed.
+  /// The total time for which the client's machine was suspended, which its monotonic clock has
+  /// missed.
   private long suspended;
 
   private int timers;
   private int openCalls;
 
-  /// @param hosts its endpoints, in order
+  /// Creates a client whose clock has a random drift.
+  ///
+  /// @param hosts the client's endpoints, in order
   public SimulatedClient(World world, Caller caller, Draw draw, List<SimulatedHost> hosts) {
     this.timeline = world.timeline();
     this.draw = draw;
@@ -53,7 +56,7 @@ public final class SimulatedClient implements Loop {
     this.core = new ClientCore(this, network, hosts.stream().map(SimulatedHost::toString).toList());
   }
 
-  /// Its endpoints are all nodes, beginning with any.
+  /// Creates a client whose endpoints are all nodes, beginning with a random one.
   public static SimulatedClient of(World world, Caller caller, Draw draw) {
     var hosts = new ArrayList<>(world.hosts());
     Collections.rotate(hosts, draw.below(hosts.size()));
@@ -93,12 +96,13 @@ public final class SimulatedClient implements Loop {
     return () -> timer.fail(CallError.INTERRUPTED);
   }
 
-  /// Runs an action of the program after a time on its clock.
+  /// Runs an action of the client's program after a delay, which is measured on the client's clock.
   public void later(long nanos, Runnable action) {
     timeline.at(clock.trueTimeOf(nanos() + nanos), () -> whenAwake(action));
   }
 
-  /// Whether it is paused, or has not yet done all that became due meanwhile.
+  /// Returns whether the client is paused, or has not yet run everything that became due during its
+  /// pause.
   public boolean isPaused() {
     return timeline.now() <= pausedUntil;
   }
@@ -108,7 +112,8 @@ public final class SimulatedClient implements Loop {
     timeline.at(pausedUntil, this::runDue);
   }
 
-  /// Only the wall clock advances, as while a machine is suspended.
+  /// Advances the client's wall clock but not its monotonic clock, as happens while a machine is
+  /// suspended.
   public void suspend(long nanos) {
     suspended += nanos;
   }
@@ -154,7 +159,8 @@ public final class SimulatedClient implements Loop {
     return openCalls;
   }
 
-  /// Closes the client. Afterwards nothing may wait, run or be sent (K7).
+  /// Closes the client, and checks that afterwards it has no timer, call or connection, and sends
+  /// nothing (K7).
   public Promise<Done> close() {
     var closed = endingWithin(ClientCore.FAREWELL, core.close());
     closed.whenEnded(() -> {

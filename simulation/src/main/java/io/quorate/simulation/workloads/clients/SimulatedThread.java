@@ -10,8 +10,8 @@ import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// The thread of a copy in a [SimulatedClient]. Its work takes virtual time, and its files are in
-/// memory.
+/// Simulates the thread on which a copy of a user's machine runs in a [SimulatedClient]. Its work
+/// takes virtual time, and its files are in memory.
 public final class SimulatedThread implements CopyThread {
   private static final long STEP = 20_000;
 

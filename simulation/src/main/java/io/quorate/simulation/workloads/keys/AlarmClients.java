@@ -111,7 +111,9 @@ final class AlarmClients {
         });
   }
 
-  /// @param of the kind of alarm; null for all
+  /// Sends an alarm request to a node.
+  ///
+  /// @param of the node and the kind of the alarm, or null for all alarms
   private void call(
       SimulatedHost host, AlarmAction action, @Nullable Alarm of, Consumer<AlarmResponse> then) {
     var request = AlarmRequest.newBuilder().setAction(action);

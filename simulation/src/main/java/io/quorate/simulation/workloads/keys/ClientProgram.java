@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// A program that uses the real Java client at random. It takes locks, writes, reads its writes,
 /// watches and registers itself. Some of its calls are interrupted.
 public final class ClientProgram {
-  /// Keeps its keys away from the keys of other clients.
+  /// The namespace that keeps the keys of these programs apart from the keys of other clients.
   static final Keys NAMESPACE = new Keys(bytes("z/"), bytes("z0"));
 
   static final View VIEW = View.DEFAULT.inside(new Namespace(NAMESPACE.key(), NAMESPACE.end()));
@@ -75,8 +75,8 @@ public final class ClientProgram {
       client.network().imitateEtcd();
     }
     if (draw.chance(0.5)) {
-      // The registered key keeps the lease of the locks alive. So a lock key that the client
-      // forgets to delete stays, and the checks find it.
+      // The program also registers a key, which keeps the lease of its locks alive. A lock key that
+      // the client forgets to delete therefore stays, and the checks find it.
       client.call(
           VIEW,
           task ->
@@ -158,8 +158,8 @@ public final class ClientProgram {
             });
   }
 
-  /// A write with an unknown outcome takes no effect after the client's next write or linearizable
-  /// read (K6).
+  /// Makes a further call after a write with an unknown outcome. That write must not take effect
+  /// after the client's next write or linearizable read (K6).
   private void callAfter(String unknown) {
     var view = view().within(10 * SECOND);
     var key = bytes("later");
@@ -180,7 +180,8 @@ public final class ClientProgram {
         why -> {});
   }
 
-  /// A sequential client sees its write at any node (K5).
+  /// Reads a written key back at a random node, and checks that a sequential read sees the client's
+  /// own write (K5).
   private void readBack(ByteString key) {
     var view = view().reading(ReadLevel.SEQUENTIAL).only(draw.below(world.hosts().size()));
     client
@@ -241,7 +242,8 @@ public final class ClientProgram {
     client.close().forwardTo(closed);
   }
 
-  /// Whether it is closed, and no late request can still grant a lease.
+  /// Returns whether the program has closed its client, and no late request can still grant a
+  /// lease.
   boolean isOver() {
     return closing != null && closing.hasEnded() && !client.network().hasLateRequest();
   }

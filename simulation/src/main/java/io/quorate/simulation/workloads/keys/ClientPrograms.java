@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class ClientPrograms {
   private static final int PROGRAMS = 3;
 
-  /// The share of runs with such programs. With them, a run takes longer.
+  /// The share of runs that have [ClientProgram]s. It is limited because the programs make a run
+  /// take longer.
   private static final double SHARE = 0.3;
 
   private static final long CHECK_INTERVAL = 50 * Loop.MILLISECOND;
@@ -37,12 +38,14 @@ final class ClientPrograms {
   private final ClientWrites writes = new ClientWrites();
   private final List<ClientProgram> programs = new ArrayList<>();
 
-  /// The keys on leases that exist at the end.
+  /// The programs' keys that have a lease and still exist at the end of the run.
   private final Set<String> remaining = new TreeSet<>();
 
+  /// Draws whether the run has any such programs.
+  ///
   /// @param others the history of the other clients, which must allow for the writes of these
   ///   programs
-  /// @param watched null in a run without watches
+  /// @param watched the history of the watchers, or null in a run without watches
   /// @param hasSoundClocks whether no clock of a node jumps
   ClientPrograms(
       World world,
@@ -93,7 +96,9 @@ final class ClientPrograms {
     }
   }
 
-  /// No program closes before all have got their locks, so a forgotten key blocks them for good.
+  /// Periodically checks the lock holders, and closes the programs after `until`. No program is
+  /// closed before all have got their locks, so a lock key that a client has forgotten to delete
+  /// blocks them for good.
   private void supervise(long until) {
     locks.checkHolders();
     if (world.timeline().now() > until && locks.areIdle()) {
@@ -135,7 +140,8 @@ final class ClientPrograms {
     locks.verify(List.copyOf(remaining));
   }
 
-  /// Runs a [ClientTrial] on the healed cluster. The run's histories must be verified before.
+  /// Runs a [ClientTrial] on the healed cluster. The run's histories must have been verified before
+  /// this call.
   void runTrial(List<SimulatedHost> intact, boolean hasSpareNode) {
     if (areUsed) {
       new ClientTrial(world, caller, draw.split(), intact).run(hasSpareNode);

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// What the messages of a client show, independent of the client's own state.
+/// Records what the messages of one client show about its leases and revisions, so that the checks
+/// need not rely on the client's own state.
 final class ClientTraffic implements ClientNetwork.Tap {
 
-  /// The last grant or renewal of a lease that was answered, in true time.
+  /// The last grant or renewal of a lease that was answered: the true time at which it was sent,
+  /// and its TTL.
   private record Renewal(long sent, long ttl) {}
 
   private final Timeline timeline;
@@ -29,6 +31,8 @@ final class ClientTraffic implements ClientNetwork.Tap {
   private final Map<Long, Renewal> renewals = new TreeMap<>();
   private long lastRevision;
 
+  /// Creates the observer of one client.
+  ///
   /// @param others the history of the other clients, which must allow for the writes of this client
   ClientTraffic(Timeline timeline, KvHistory others) {
     this.timeline = timeline;
@@ -60,8 +64,8 @@ final class ClientTraffic implements ClientNetwork.Tap {
     }
   }
 
-  /// Allows for a write of the key in the history. A key with a lease counts twice, because it is
-  /// also deleted.
+  /// Tells the other clients' history that this key may be written. A key with a lease counts as
+  /// two writes, because it is also deleted.
   private void mayBeWritten(ByteString key, long lease) {
     others.mayBeWritten(key.toStringUtf8(), lease == 0 ? 1 : 2, timeline.now());
   }

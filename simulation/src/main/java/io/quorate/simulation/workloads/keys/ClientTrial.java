@@ -54,6 +54,8 @@ final class ClientTrial {
     this.intact = intact;
   }
 
+  /// Runs one of the two scenarios, chosen at random.
+  ///
   /// @param hasSpareNode whether the cluster has a quorum without any one follower
   void run(boolean hasSpareNode) {
     if (intact.size() > 1 && draw.chance(0.5)) {
@@ -63,7 +65,7 @@ final class ClientTrial {
     }
   }
 
-  /// One node fails in any way, and the client keeps its lease (K2).
+  /// Checks that the client keeps its lease while one node fails in any way (K2).
   private void keepsItsLease(boolean hasSpareNode) {
     var hosts = new ArrayList<>(intact);
     Collections.rotate(hosts, draw.below(hosts.size()));
@@ -105,7 +107,8 @@ final class ClientTrial {
     world.coverage().record("lease kept beside a failed node");
   }
 
-  /// All nodes are down for a while. Two seconds after they serve again, the client does (K6).
+  /// Takes all nodes down for a while, and checks that the client works again within two seconds
+  /// after they serve again (K6).
   private void returnsWithTheCluster() {
     var client = new SimulatedClient(world, caller, draw.split(), intact);
     watch(client);
@@ -152,7 +155,7 @@ final class ClientTrial {
           @Override
           public void onEnd(CallError why, long oldest) {
             if (oldest > 0) {
-              watch(client); // it has lagged behind an automatic compaction
+              watch(client); // the watch has lagged behind an automatic compaction
               return;
             }
             throw new ViolationException("K6", "a watch ends: " + why);

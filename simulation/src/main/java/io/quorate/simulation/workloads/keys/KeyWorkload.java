@@ -18,14 +18,14 @@ import io.quorate.store.KvStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Keys, leases, sessions, watches, alarms and the Java client's locks in one group. Its checks
-/// explain each revision, so no other workload may write to this group.
+/// A workload that uses keys, leases, sessions, watches, alarms and the Java client's locks in one
+/// group. Its checks must account for each revision, so no other workload may write to this group.
 public final class KeyWorkload implements Workload {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
   private static final long STEP = SECOND / 20;
 
-  /// Interval of lease requests: a few renewals within each TTL.
+  /// The typical interval between lease requests. It gives a few renewals within each TTL.
   private static final long LEASE_GAP = 100 * MILLISECOND;
 
   /// Interval of requests of sessions.
@@ -40,18 +40,21 @@ public final class KeyWorkload implements Workload {
   /// Duration of the final client phase on the healed cluster.
   private static final long EPILOGUE = SECOND;
 
-  /// Storage quota in bytes, which clients reach in the fault phase but not in the final phase.
+  /// The bounds of the storage quota in bytes. The clients reach the quota in the fault phase, but
+  /// not in the final phase.
   private static final double LEAST_QUOTA = 60_000;
 
   private static final double MOST_QUOTA = 250_000;
 
-  /// Longer than any request timeout.
+  /// The time for which the workload waits for outstanding answers. It is longer than any request
+  /// timeout.
   private static final long ANSWERS = 25 * SECOND;
 
   /// Time for the last locks to be passed on, and for the lease of a forgotten session to expire.
   private static final long LAST_LEASE = 120 * SECOND;
 
-  /// Limits of the linearizability search: calls per key and number of choices.
+  /// The limits of the linearizability search: the number of calls per key, and the number of
+  /// choices that it tries.
   private static final int SEARCHED = 2_000;
 
   private static final int SEARCH_STEPS = 100_000;
@@ -69,16 +72,17 @@ public final class KeyWorkload implements Workload {
   private final SessionClients sessions;
   private final ClientPrograms programs;
 
-  /// Null without watching clients.
+  /// The watching clients, or null if the run has none.
   private final @Nullable KvWatchers watchers;
 
-  /// Null without alarms.
+  /// The clients that raise alarms, or null if the run has none.
   private final @Nullable AlarmClients alarmClients;
 
   private int searched;
   private int undecided;
 
-  /// Also sets the quota, the corruption check and the automatic compaction of the nodes.
+  /// Creates the workload, and sets the quota, the corruption check and the automatic compaction of
+  /// the nodes.
   ///
   /// @param gap the typical interval of requests for keys, in nanoseconds
   /// @param length the duration of the calls in nanoseconds
@@ -187,13 +191,13 @@ public final class KeyWorkload implements Workload {
     return stores().stream().flatMap(store -> store.leases().ttls().keySet().stream()).toList();
   }
 
-  /// Acts like an operator: first disarms alarms that block all writes, then frees space, then
-  /// disarms the others.
+  /// Ends all alarms as an operator would: first disarms the alarms that block all writes, then
+  /// frees space, then disarms the remaining alarms.
   private void endAlarms() {
     if (alarmClients == null) {
       return;
     }
-    awaitAnswers(); // otherwise late requests fill the storage again
+    awaitAnswers(); // so that no late request fills the storage again
     var host = cluster.serving().host;
     alarmClients.endAll(host);
     world.run(SECOND);

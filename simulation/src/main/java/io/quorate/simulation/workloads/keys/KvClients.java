@@ -74,8 +74,8 @@ public final class KvClients {
     return requests.singleKeys();
   }
 
-  /// From now on, a call without an answer is not repeated. Otherwise the calls that were lost with
-  /// a node would load the healed cluster.
+  /// Stops repeating calls that get no answer. Without this, the calls that were lost with a
+  /// crashed node would put load on the healed cluster.
   void stopRetries() {
     retries = false;
   }
@@ -216,7 +216,7 @@ public final class KvClients {
       calls++;
     }
 
-    /// @return false if it had ended before
+    /// Ends the call, and returns false if it had already ended.
     boolean end() {
       boolean was = over;
       over = true;
@@ -225,13 +225,15 @@ public final class KvClients {
     }
   }
 
-  /// Handles a response.
+  /// Handles the outcome of a key-value call.
   private interface Reply {
-    /// Takes a response. The exception is only declared for the parser, because a response is
-    /// always valid.
+    /// Handles a successful response. The exception is declared only because the parser requires
+    /// it; a response is always valid.
     void onResponse(Bytes response) throws InvalidProtocolBufferException;
 
-    /// @param certainly whether the call certainly never takes effect
+    /// Handles an error or a timeout.
+    ///
+    /// @param certainly whether it is certain that the call never takes effect
     /// @param alarm the alarm that caused the refusal, or null
     void onFailure(boolean certainly, @Nullable Kind alarm);
   }
@@ -240,7 +242,7 @@ public final class KvClients {
       SimulatedHost host, String method, Rpc.Metadata metadata, MessageLite request, Reply reply) {
     var waiting = new Waiting();
     world.trace().line(() -> "node %s receives %s".formatted(host, method));
-    // A node that crashes never answers.
+    // Each call gets a timeout, because a node that crashes never answers.
     world
         .timeline()
         .in(

@@ -16,8 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Draws requests on few keys, so that clients contend. Some keys are only written alone, so that
-/// each can be checked separately. The others are also written in transactions.
+/// Draws requests that use only a few keys, so that clients contend. Some keys are never written
+/// together with others, so that the history of each can be checked separately. The remaining keys
+/// are also written in transactions.
 public final class KvRequests {
   /// The range that contains all keys.
   private static final Keys ALL = new Keys("k", "t");
@@ -26,7 +27,7 @@ public final class KvRequests {
   private final List<String> single = new ArrayList<>();
   private final List<String> shared = new ArrayList<>();
 
-  /// Probability that a call uses a key that is only written alone.
+  /// The probability that a call uses one of the keys that are never written together with others.
   private final double often;
 
   private int nextValue;
@@ -34,14 +35,16 @@ public final class KvRequests {
   /// The highest revision in any response.
   private long newest = 1;
 
-  /// @param calls approximate number of calls
+  /// Draws the keys that the requests will use.
+  ///
+  /// @param calls the approximate number of calls in the run
   public KvRequests(Draw draw, double calls) {
     this.draw = draw;
     int keys = 1 + draw.below(5);
     for (int i = 0; i < keys; i++) {
       shared.add("k" + i);
     }
-    // Bounds the number of calls per key for the linearizability search.
+    // This probability limits the number of calls per key, which the linearizability search needs.
     this.often = Math.min(0.5, 1_000 / calls);
     keys = 1 + draw.below(2);
     for (int i = 0; i < keys; i++) {
@@ -70,14 +73,16 @@ public final class KvRequests {
     return draw.pick(single);
   }
 
-  /// A unique value. Some are large, so that few entries fit into a window.
+  /// Returns a unique value. Some values are large, so that few log entries fit into a replication
+  /// window.
   private String value() {
     return "v" + nextValue++ + "x".repeat(draw.chance(0.05) ? draw.below(5_000) : 0);
   }
 
   /// Draws a consistency level.
   ///
-  /// @param weaker probability of another level than linearizable, or of metadata that name it
+  /// @param weaker the probability of a level other than linearizable, or of metadata that
+  ///   explicitly ask for linearizable
   private Consistency level(double weaker) {
     if (!draw.chance(weaker)) {
       return Consistency.LINEARIZABLE;
@@ -117,7 +122,7 @@ public final class KvRequests {
     return new Condition(key, draw.pick(List.of(Target.values())), of);
   }
 
-  // Keys that are also written in transactions
+  // The requests below use the keys that are also written in transactions.
 
   /// Reads a range, sometimes with a limit.
   private Range range() {
@@ -152,7 +157,7 @@ public final class KvRequests {
     return draw.pick(shared);
   }
 
-  /// Writes several keys in one transaction.
+  /// Returns a request that reads all keys that are written in transactions.
   public KvRequest readShared() {
     return KvRequest.read(new Range(new Keys("k", "l"), 0, 0), level(0.7));
   }
@@ -171,7 +176,9 @@ public final class KvRequests {
         Consistency.LINEARIZABLE);
   }
 
-  /// @param reads probability that it only reads
+  /// Draws the operations of one branch of a transaction.
+  ///
+  /// @param reads the probability that the branch only reads
   private List<Step> branch(double reads) {
     var steps = new ArrayList<Step>();
     steps.add(range());

@@ -41,7 +41,8 @@ final class KvWatchers {
   private final WatchHistory history;
   private final List<Client> clients = new ArrayList<>();
 
-  /// The observed run of each host.
+  /// The instance of the node that is being observed on each host. Each restart creates a new
+  /// instance.
   private final Map<Long, Node<Outcome>> observed = new TreeMap<>();
 
   private boolean restless = true;
@@ -74,7 +75,8 @@ final class KvWatchers {
     return new Filter(keys, puts, deletes, draw.chance(0.5));
   }
 
-  /// Adds an observer to every run of every node, which gets all events.
+  /// Keeps an observer, which gets all events, on every node. A node gets a new observer after each
+  /// restart.
   private void observe() {
     for (var host : world.hosts()) {
       var node = host.node();
@@ -124,7 +126,8 @@ final class KvWatchers {
     return response.getCancelReason().contains("code = ResourceExhausted");
   }
 
-  /// Observes everything that one run of a node applies.
+  /// Watches all keys on one node, and so observes everything that the node applies until it
+  /// restarts.
   private final class Observer extends WatchCall {
     private WatchHistory.@Nullable Watcher seen;
 
@@ -144,7 +147,7 @@ final class KvWatchers {
       } else if (response.getCreated()) {
         seen = history.watch(Filter.EVERYTHING, response.getHeader().getRevision() + 1);
       } else if (seen != null && response.getCanceled()) {
-        over = true; // it missed events that a snapshot skipped; the next run gets a new observer
+        over = true; // a snapshot skipped events; the node gets a new observer
         observed.remove(host.id());
       } else if (seen != null) {
         seen.onEvents(shown(response.getEventsList()), response.getHeader().getRevision());
@@ -205,7 +208,7 @@ final class KvWatchers {
       act();
     }
 
-    /// Acts periodically, and notices when its node has gone.
+    /// Lets the client take a random action periodically, and reconnects it when its node has gone.
     private void act() {
       var through = stream;
       later(
@@ -296,7 +299,7 @@ final class KvWatchers {
   private final class Through extends WatchCall {
     private final Client client;
 
-    /// The events that have arrived since the client stopped reading.
+    /// The bytes of the events that have arrived since the client stopped reading.
     private long unreadBytes;
 
     Through(SimulatedHost host, Node<Outcome> node, Client client) {

@@ -37,8 +37,8 @@ import io.quorate.simulation.history.KvRequest.Target;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Converts requests and responses to etcd's messages. A single operation without a condition uses
-/// the simple method instead of a transaction.
+/// Converts the workload's requests to etcd's messages, and etcd's responses back. A single
+/// operation without a condition uses the simple method instead of a transaction.
 public final class KvWire {
   private KvWire() {}
 
@@ -79,7 +79,8 @@ public final class KvWire {
     return request.consistency().level() == Consistency.Level.EVENTUAL;
   }
 
-  /// The metadata of a request. They are not needed for the levels that etcd has.
+  /// Returns the gRPC metadata that carry the consistency level of a request. The levels that etcd
+  /// also has need no metadata.
   static Rpc.Metadata metadata(KvRequest request) {
     var consistency = request.consistency();
     return consistency.equals(Consistency.LINEARIZABLE) || consistency.equals(Consistency.EVENTUAL)
@@ -100,7 +101,8 @@ public final class KvWire {
     var compare = Compare.newBuilder().setKey(bytes(condition.key()));
     var expected = condition.expected();
     if (expected == null) {
-      // For a missing key, both revisions are 0.
+      // To require that the key is missing, the comparison uses 0, which is both the mod revision
+      // and the create revision of a missing key.
       return condition.target() == Target.REVISION
           ? compare.setTarget(Compare.CompareTarget.MOD).setModRevision(0).build()
           : compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(0).build();
@@ -178,7 +180,8 @@ public final class KvWire {
     return new KvAnswer(answer.getHeader().getRevision(), answer.getSucceeded(), results);
   }
 
-  /// The node whose replica has given a response. Each response begins with the header.
+  /// Returns the id of the node whose replica has served a response. This works for any type of
+  /// response, because each begins with the header.
   static long servingNode(Bytes response) throws InvalidProtocolBufferException {
     return CompactionResponse.parseFrom(response.asByteBuffer()).getHeader().getMemberId();
   }

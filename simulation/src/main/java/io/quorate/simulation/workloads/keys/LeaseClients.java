@@ -25,8 +25,8 @@ import java.util.TreeMap;
 /// Clients with leases. They grant, renew and revoke leases at any node, attach keys, or let them
 /// expire, and check when leases are gone.
 ///
-/// A lease lasts for its TTL since the request of its grant or last answered renewal was sent, by
-/// the clock of the lessor (L6). An expired lease never returns (L7).
+/// A lease must last for its TTL, counted on the lessor's clock from when its grant or its last
+/// answered renewal was sent (L6). An expired lease never returns (L7).
 final class LeaseClients {
   private static final long SECOND = 1_000_000_000;
 
@@ -43,7 +43,7 @@ final class LeaseClients {
     /// The clocks of all hosts when the last answered request was sent.
     Map<Long, Long> since;
 
-    /// The true time of that moment.
+    /// The true time at which the last answered request for the lease was sent.
     long sent;
 
     boolean mayBeRevoked;
@@ -64,7 +64,9 @@ final class LeaseClients {
   private final List<Held> held = new ArrayList<>();
   private long nextId = 1;
 
-  /// @param history records the writes of these clients, too
+  /// Creates the lease clients.
+  ///
+  /// @param history the key-value history, which must also allow for the writes of these clients
   LeaseClients(World world, Caller caller, Draw draw, KvHistory history) {
     this.world = world;
     this.caller = caller;
@@ -133,7 +135,7 @@ final class LeaseClients {
     return clocks;
   }
 
-  /// Uses a new stream for each renewal.
+  /// Renews a lease, using a new keep-alive stream for each renewal.
   private void renew(SimulatedHost host, Held lease) {
     caller.open(
         host,

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The threads of all [ClientProgram]s that wait for locks or hold them. What depends on time is
-/// checked here, and what depends on revisions in a [LockHistory].
+/// The threads of all [ClientProgram]s that wait for locks or hold them. This class checks the
+/// invariants that depend on time, and a [LockHistory] checks those that depend on revisions.
 final class LockUsers {
   /// The usual interval between two steps of a holder.
   private static final long STEP = SECOND / 10;
@@ -40,7 +40,10 @@ final class LockUsers {
 
   private static final double EARLIEST_EXPIRY = 0.97;
 
-  /// @param weight the holders of one name may have a sum of at most [#CAPACITY]
+  /// A lock, election or semaphore that the threads compete for.
+  ///
+  /// @param weight the weight of one holder. The weights of all holders of one name may add up to
+  ///   at most [#CAPACITY]
   private record Target(String name, Acquirable acquirable, int weight) {}
 
   private static final int CAPACITY = 100;
@@ -57,11 +60,13 @@ final class LockUsers {
   private final LockHistory history = new LockHistory();
   private final List<User> users = new ArrayList<>();
 
-  /// A run uses two of the targets, so that its threads compete.
+  /// The two targets that this run uses. There are only two, so that the threads compete.
   private final List<Target> targets;
 
   private int begun;
 
+  /// Draws the locks that the run's threads compete for.
+  ///
   /// @param hasSoundClocks whether no clock of a node jumps
   LockUsers(World world, Draw draw, boolean hasSoundClocks) {
     this.world = world;
@@ -83,7 +88,8 @@ final class LockUsers {
     return users.isEmpty();
   }
 
-  /// A holder that is not paused has heard of its loss before its lease can expire (K1).
+  /// Checks that each holder that is not paused is notified of the loss of its lock before its
+  /// lease can expire (K1).
   void checkHolders() {
     for (var each : users) {
       if (each.believesToHold()) {
@@ -96,7 +102,9 @@ final class LockUsers {
     }
   }
 
-  /// @param remaining the keys of all locks at the end
+  /// Verifies the lock history at the end of the run.
+  ///
+  /// @param remaining the lock keys that still exist
   void verify(List<String> remaining) {
     history.verify(hasSoundClocks, remaining);
   }
@@ -110,7 +118,7 @@ final class LockUsers {
     private @Nullable Hold hold;
     private boolean isTold;
 
-    /// Whether an operator may have deleted its key.
+    /// Whether an operator may have deleted this thread's lock key.
     private boolean isBroken;
 
     User(ClientProgram program, Target target) {
@@ -134,7 +142,8 @@ final class LockUsers {
               held -> held.ifPresentOrElse(each -> onHeld(each, waits), this::end), why -> end());
     }
 
-    /// A paused holder cannot be told, but it must find its lock lost when it asks.
+    /// Returns whether this thread believes that it holds its lock. A paused holder cannot be
+    /// notified of a loss, but it must find the lock lost when it asks.
     boolean believesToHold() {
       return hold != null && (client.isPaused() ? hold.isHeld() : !isTold);
     }

@@ -40,7 +40,7 @@ final class SessionClients {
 
   private static final int OPEN_WRITES = 4;
 
-  /// Ids of leases that no other client uses.
+  /// The first of a range of lease ids that no other client uses.
   private static final long FIRST_LEASE = 1 << 20;
 
   private static final String KEY = "y";
@@ -59,7 +59,7 @@ final class SessionClients {
       this.id = id;
     }
 
-    /// The number up to which no answer is needed any more.
+    /// Returns the write number up to which the session needs no answer any more.
     long acknowledged() {
       return open.isEmpty() ? last : open.firstKey() - 1;
     }
@@ -77,6 +77,8 @@ final class SessionClients {
   private final Set<String> keys = new TreeSet<>();
   private int opened;
 
+  /// Creates the session clients.
+  ///
   /// @param others the history of the other clients, which must allow for the writes of these
   ///   clients
   SessionClients(World world, Caller caller, Draw draw, KvHistory others) {
@@ -143,7 +145,7 @@ final class SessionClients {
 
   private void write(SimulatedHost host, Session session) {
     long number = ++session.last;
-    // Some answers are too long to be stored.
+    // A few values are long, so that some answers are too long for the session to store.
     var value = session.key + "/" + number + "x".repeat(draw.chance(0.05) ? 5_000 : 0);
     var request =
         PutRequest.newBuilder()
@@ -154,8 +156,8 @@ final class SessionClients {
     var write = new Write(number, value, request);
     session.open.put(number, write);
     keys.add(session.key);
-    // This uses the world's time. This host's time may be ahead while it is busy, and another node
-    // may get the write before that time.
+    // The write is recorded at the world's time, not the host's. A busy host's time may be ahead,
+    // and another node may get the write before that time.
     others.mayBeWritten(session.key, 1, world.timeline().now());
     attempt(host, session, write);
   }
@@ -300,7 +302,7 @@ final class SessionClients {
     }
   }
 
-  /// Handles an answer. Some never come.
+  /// Handles the answer to a call of a session client. Some calls never get an answer.
   private abstract static class Reply implements Rpc.Reply {
     boolean isSettled;
     boolean isCut;

@@ -49,12 +49,15 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
   private boolean isGone;
   private int openCalls;
 
-  /// The last command that was answered, and the highest position that a caller has seen.
+  /// The id of the last command that was answered. The next field is the highest log position that
+  /// a caller has seen.
   private long lastAnswered;
 
   private long seen;
 
-  /// @param version the version of its code
+  /// Starts a program with a copy of the machine.
+  ///
+  /// @param version the version of the machine's code that the program runs
   MachineProgram(
       MachineWorkload<M, C, A> workload,
       SimulatedCluster cluster,
@@ -107,7 +110,8 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
     return copy.version();
   }
 
-  /// What a machine or a check throws on the copy's thread ends the run.
+  /// Ends the run with a violation if the machine or a check has thrown an exception on the copy's
+  /// thread.
   private void rethrowCause(CallError why) {
     if (why.status().getCause() instanceof ViolationException violation) {
       throw violation;
@@ -118,7 +122,8 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
     }
   }
 
-  /// Only a start during faults may fail, and only old code may stop.
+  /// Checks the reason why a copy has stopped. A copy may fail only to start during faults; a
+  /// running copy may stop only because its code is outdated.
   private void onStop(CallError why) {
     rethrowCause(why);
     var text = String.valueOf(why.status().getDescription());
@@ -188,7 +193,8 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
     interruptible(copy.submit(Recorded.command(id, encoded), new Waiter(onAnswer, onFailure)));
   }
 
-  /// A linearizable read sees each command that any copy had applied before.
+  /// Reads from the copy, and checks that the result is fresh enough. A linearizable read must see
+  /// each command that any copy had applied before the read.
   void read(ReadLevel level, int number) {
     long least =
         level.equals(ReadLevel.LINEARIZABLE)

@@ -20,8 +20,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Three programs run copies of a machine. They crash, pause, lose their connections and get newer
-/// code. Snapshots are frequent, and an operator tries to compact the log.
+/// A workload in which three programs run copies of a user's machine. The programs crash, pause,
+/// lose their connections and get newer code. Snapshots are frequent, and an operator tries to
+/// compact the log.
 public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullable Object>
     implements Workload {
   public static final String GROUP = "machine";
@@ -37,10 +38,10 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
   private final long logBytes;
   private final List<MachineProgram<M, C, A>> programs = new ArrayList<>();
 
-  /// The length of the log at some times.
+  /// Samples of the length of the machine's log, by time.
   private final NavigableMap<Long, Long> lengths = new TreeMap<>();
 
-  /// New programs have the newest code from this time on.
+  /// The time from which new programs run the newest version of the machine's code.
   private long upgrade;
 
   private long faultsUntil;
@@ -73,7 +74,8 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
     return now() < faultsUntil;
   }
 
-  /// The log had at least this length some time ago, by the slowest clock of a program.
+  /// Returns a length that the log had already reached `nanos` ago, as measured by the slowest
+  /// clock that a program can have.
   long logLengthBefore(long nanos) {
     var then = lengths.floorEntry(now() - nanos - nanos / 10);
     return then == null ? 0 : then.getValue();
@@ -133,7 +135,8 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
     }
   }
 
-  /// Compacts all history, as a job for the other groups would (Y4).
+  /// Tries to compact the whole history of the machine's group, as a compaction job meant for other
+  /// groups would (Y4).
   private void compact() {
     var stores = cluster.stores(GROUP);
     if (!stores.isEmpty()) {
@@ -142,12 +145,13 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
     }
   }
 
-  /// The copies that have lived through the faults must work. So must new ones, which load the last
-  /// snapshot. Then the version must rise, because no old code is left.
+  /// Checks the healed cluster. The copies that have lived through the faults must work, and so
+  /// must new copies, which load the last snapshot. The machine's version must then rise, because
+  /// no old code is left.
   @Override
   public void finish() {
     await("its calls", () -> programs.stream().allMatch(MachineProgram::isIdle));
-    world.run(5 * SECOND); // the faults of programs end
+    world.run(5 * SECOND); // until the programs' own faults have ended
     await("a copy that has lived through the faults", this::survivorsCaughtUp);
     programs.forEach(MachineProgram::close);
     await(

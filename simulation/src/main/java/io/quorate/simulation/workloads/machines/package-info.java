@@ -1,4 +1,4 @@
-/// Copies of a user's state machine.
+/// The workload that runs copies of a user's state machine.
 @NullMarked
 package io.quorate.simulation.workloads.machines;
 

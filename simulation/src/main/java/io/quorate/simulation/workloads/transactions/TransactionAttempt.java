@@ -86,7 +86,8 @@ final class TransactionAttempt {
     return Done.DONE;
   }
 
-  /// A refusal counts like a conflict: the history checks that it has no effect (K4).
+  /// Commits the attempt. A refusal is treated like a conflict, so the history checks that it has
+  /// no effect (K4).
   ///
   /// @return false after a conflict
   Promise<Boolean> commit(World world) {

@@ -38,7 +38,7 @@ final class TransactionBodies {
   private final Draw draw;
   private final List<String> groups;
 
-  /// With few lists, transactions conflict more often.
+  /// The number of lists in each group. With few lists, transactions conflict more often.
   private final int lists;
 
   TransactionBodies(Draw draw, List<String> groups) {
@@ -55,7 +55,7 @@ final class TransactionBodies {
     return range(key, "");
   }
 
-  /// Different groups, in random order.
+  /// Draws `count` different groups, in random order.
   List<String> someGroups(int count) {
     var chosen = new LinkedHashSet<String>();
     while (chosen.size() < count) {
@@ -74,7 +74,8 @@ final class TransactionBodies {
       case 2 -> moveJob();
       case 3 -> findJob();
       case 4, 5 -> putPair(onPut);
-      // The client commits most of these with etcd's API.
+      // These transactions use only the group `default`, so the client commits most of them with
+      // etcd's API.
       case 6, 7, 8 -> useList(View.DEFAULT_GROUP);
       default -> useLists(someGroups(1 + draw.below(groups.size())));
     };
@@ -172,7 +173,7 @@ final class TransactionBodies {
     };
   }
 
-  // Invariants
+  // The methods below check the invariants of the transactions' keys.
 
   private static NavigableMap<String, String> values(RangeResponse found) {
     var values = new TreeMap<String, String>();
@@ -186,9 +187,9 @@ final class TransactionBodies {
     return Arrays.stream(value.split(",", -1)).skip(1).map(Integer::valueOf).toList();
   }
 
-  /// The lists by group and key, including the empty ones.
+  /// Returns the lists that a read has found, by group and key, including the empty lists.
   ///
-  /// @param found covers all lists of each of its groups
+  /// @param found the response of each group, which must cover all lists of that group
   Map<String, List<Integer>> listsIn(Map<String, RangeResponse> found) {
     var all = new TreeMap<String, List<Integer>>();
     found.forEach((group, response) -> {
@@ -217,6 +218,8 @@ final class TransactionBodies {
     check(jobs(found) == 1, "T6", "in %s, %s groups have the job", where, jobs(found));
   }
 
+  /// Checks that a state of all groups keeps the invariants of the transactions.
+  ///
   /// @param content all keys of all groups
   static void checkMoment(Map<String, RangeResponse> content, String where) {
     checkMoney(content, where);

@@ -27,7 +27,8 @@ final class TransactionInterference implements ClientNetwork.Tap {
   private final Caller caller;
   private final Draw draw;
 
-  /// The commits of which a copy was sent. Their client believes that it has made one attempt.
+  /// The commits of which this class has sent a copy. Their client believes that it has made only
+  /// one attempt.
   private final Set<SessionId.Sequence> copied = new LinkedHashSet<>();
 
   TransactionInterference(World world, Caller caller, Draw draw) {
@@ -44,7 +45,8 @@ final class TransactionInterference implements ClientNetwork.Tap {
         if (metadata.sequence() != null) {
           copied.add(metadata.sequence());
         }
-        // With a short delay, two nodes drive the same transaction.
+        // The copy is sent after a random delay. If the delay is short, two nodes drive the same
+        // transaction at once.
         send(
             (long) draw.magnitude(100_000, 3e9),
             "quorate.v1.Transactions/Commit",

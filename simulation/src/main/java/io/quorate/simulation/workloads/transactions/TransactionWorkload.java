@@ -32,7 +32,8 @@ import java.util.Map;
 /// Programs that run a [TransactionBodies] on the real core of the client, while their connections
 /// fail. They also read without transactions, and an operator saves backups.
 public final class TransactionWorkload implements Workload {
-  /// After this time without faults, no lock and no decision may be left.
+  /// The time without faults after which no transaction may have left a lock or a decision record
+  /// behind.
   private static final long REPAIR = 30 * SECOND;
 
   private final SimulatedCluster cluster;
@@ -42,7 +43,8 @@ public final class TransactionWorkload implements Workload {
   private final TransactionBodies bodies;
   private final TransactionHistory history = new TransactionHistory();
 
-  /// With short pauses, transactions conflict more often.
+  /// The typical pause between two transactions of a program. With short pauses, transactions
+  /// conflict more often.
   private final long pause;
 
   private long until;
@@ -76,8 +78,8 @@ public final class TransactionWorkload implements Workload {
         .repeat(now() + draw.below(4 * SECOND), end, () -> draw.below(8 * SECOND), this::backUp);
   }
 
-  /// No locks, no prepared transactions and no decisions are left (T8, T9). The history is strictly
-  /// serializable.
+  /// Checks that no locks, prepared transactions or decisions are left (T8, T9), and that the
+  /// history is strictly serializable.
   @Override
   public void finish() {
     world.runUntil(() -> running == 0 && unfinished().isEmpty(), SECOND / 10, REPAIR);
@@ -106,12 +108,14 @@ public final class TransactionWorkload implements Workload {
     return world.timeline().now();
   }
 
-  /// B2: a moment of a continuous backup has each transaction completely or not at all.
+  /// Checks that a restore point of the continuous backup contains each transaction completely or
+  /// not at all (B2).
   public static void checkArchived(Map<String, RangeResponse> content) {
     TransactionBodies.checkMoment(content, "a moment of the archive");
   }
 
-  /// A backup has to fit into the history like a transaction that reads everything.
+  /// Saves and restores a backup, which must fit into the history like a transaction that reads
+  /// everything.
   private void backUp() {
     var entry = history.begin(now());
     var host = draw.pick(world.hosts());
@@ -152,8 +156,8 @@ public final class TransactionWorkload implements Workload {
         client.later(draw.delay(5 * MILLISECOND), () -> client.network().disturb(SECOND));
       }
       if (draw.chance(0.25)) {
-        // Reads two groups one after the other. The second read must not miss a transaction that
-        // the first read has shown.
+        // This step reads two groups sequentially, outside a transaction. The second read must not
+        // miss a transaction that the first read has shown.
         var two = bodies.someGroups(2);
         readLists(two.getFirst()).then(done -> readLists(two.getLast())).whenEnded(this::next);
       } else {

@@ -29,9 +29,11 @@ public final class AuthCalls {
   private static final long PAUSE = 20_000_000;
   private static final String AUTH = "etcdserverpb.Auth/";
 
+  /// The outcome of one attempt of a call.
+  ///
   /// @param code the gRPC status code; 0 for success
   public record Answer(int code, String error, Bytes response) {
-    /// Whether the call may still take effect.
+    /// Returns whether the outcome is unknown, so that the call may still take effect.
     boolean isUnknown() {
       return code == Code.UNAVAILABLE.number()
           || code == Code.DEADLINE_EXCEEDED.number()
@@ -61,15 +63,18 @@ public final class AuthCalls {
     this.draw = draw;
   }
 
-  /// @param token null for none
+  /// Returns the metadata of a call to a group.
+  ///
+  /// @param token the caller's authentication token, or null for none
   static Rpc.Metadata metadata(
       @Nullable String token, String group, SessionId.@Nullable Sequence sequence) {
     return new Rpc.Metadata(false, null, sequence, group).with(new Credentials(token, null, ""));
   }
 
-  /// Makes one attempt.
+  /// Makes one attempt of a call at a random node.
   ///
-  /// @param then takes the answer, or a timeout. A late answer follows that
+  /// @param then receives the answer or a timeout. If an answer arrives after the timeout, it
+  ///   receives that too
   void attempt(
       String method, Rpc.Metadata metadata, MessageLite.Builder request, Consumer<Answer> then) {
     var up = cluster.world.hosts().stream().filter(SimulatedHost::isUp).toList();
@@ -115,7 +120,8 @@ public final class AuthCalls {
             });
   }
 
-  /// The same without a late answer.
+  /// Makes one attempt of a call like [#attempt], but ignores an answer that arrives after the
+  /// timeout.
   void once(
       String method, Rpc.Metadata metadata, MessageLite.Builder request, Consumer<Answer> then) {
     var answers = new ArrayList<Answer>();
@@ -130,7 +136,7 @@ public final class AuthCalls {
         });
   }
 
-  /// Makes one attempt with the certificate of root.
+  /// Makes one attempt of a call with the client certificate of the user `root`.
   void onceAsRoot(String method, MessageLite.Builder request, Consumer<Answer> then) {
     once(method, Rpc.Metadata.NONE.with(new Credentials(null, "root", "")), request, then);
   }

@@ -27,12 +27,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A client that loses its rights, and keeps trying. It checks the promise of users and roles (U1
-/// to U3). It uses the keys under its name, in each group.
+/// A client that loses its rights and keeps calling. It checks the invariants of users and roles
+/// (U1 to U3). In each group, it uses the keys that begin with its name.
 final class AuthSubject {
   private static final long MILLISECOND = 1_000_000;
 
-  /// The group of its lease and its session, which coordinates its transactions.
+  /// The group that holds this client's lease and session, and that coordinates its transactions.
   private static final String HOME = "a";
 
   private final String name;
@@ -41,7 +41,8 @@ final class AuthSubject {
   private final AuthCalls calls;
   private final Draw draw;
 
-  /// The revision of each group when the loss of the right was answered.
+  /// The revision of each group at the moment when the revocation of the client's right was
+  /// answered.
   private final Map<String, Long> limits = new TreeMap<>();
 
   private boolean mayBeDenied;
@@ -49,7 +50,9 @@ final class AuthSubject {
   private @Nullable SessionId session;
   private long commits;
 
-  /// @param token null for a client of a cluster without authentication
+  /// Creates a client with the given user name.
+  ///
+  /// @param token the client's token, or null for a client of a cluster without authentication
   AuthSubject(
       String name, @Nullable String token, SimulatedCluster cluster, AuthCalls calls, Draw draw) {
     this.name = name;
@@ -63,12 +66,13 @@ final class AuthSubject {
     return ByteString.copyFromUtf8(name + suffix);
   }
 
-  /// Root writes this key after the subject has lost its right.
+  /// Returns the key that root writes after this client has lost its right, and that the client
+  /// must therefore never see.
   ByteString secret() {
     return key(name, "/secret");
   }
 
-  /// Calls until a time.
+  /// Makes random calls up to the time `until`.
   void begin(long until) {
     SimulatedCluster.GROUPS.forEach(
         group -> cluster.world.hosts().forEach(host -> watch(host, group)));
@@ -77,12 +81,14 @@ final class AuthSubject {
     timeline.repeat(timeline.now(), until, () -> draw.delay(30 * MILLISECOND), this::act);
   }
 
-  /// Root has begun to take the rights away.
+  /// Notes that root has begun to revoke this client's rights, so that its calls may be denied from
+  /// now on.
   void onThreat() {
     mayBeDenied = true;
   }
 
-  /// The change that takes the right in a group away is answered.
+  /// Notes that the revocation of this client's right in a group has been answered, and records the
+  /// group's revision at that moment.
   void onForbidden(String group) {
     long newest = 0;
     for (var host : cluster.world.hosts()) {
@@ -203,8 +209,9 @@ final class AuthSubject {
     }
   }
 
-  /// Commits a transaction across two groups. Only its key in the coordinator's group is checked,
-  /// because a committed transaction still finishes in the other group after the right is lost.
+  /// Commits a transaction across two groups. Only the key that it writes in the coordinator's
+  /// group is checked, because a committed transaction still finishes in the other group after the
+  /// right is lost.
   private void commit() {
     if (session != null) {
       var request = CommitRequest.newBuilder();
@@ -229,7 +236,7 @@ final class AuthSubject {
     calls.stream(host, method, AuthCalls.metadata(token, group, null), first, onResponse);
   }
 
-  /// Checks that none of its writes has taken effect after the loss of its right.
+  /// Checks that no write of this client has taken effect after the client lost its right.
   ///
   /// @param content all keys at the end, by group
   void verify(Map<String, RangeResponse> content) {

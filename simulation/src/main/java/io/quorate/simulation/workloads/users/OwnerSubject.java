@@ -26,12 +26,13 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A user with a home, who calls as an unchanged etcd client does. Sometimes it names a group of
-/// others. It checks that each answer comes from its own group (U5).
+/// A user who has a home group, and calls like an unmodified etcd client. Sometimes the user names
+/// a group that belongs to others. The class checks that each answer comes from the user's own
+/// group (U5).
 final class OwnerSubject {
   static final ByteString KEY = ByteString.copyFromUtf8("owned/key");
 
-  /// Root writes this key into a group after the subject has lost it.
+  /// The key that root writes into a group after the user has lost that group.
   static final ByteString SECRET = ByteString.copyFromUtf8("owned/secret");
 
   private static final long MILLISECOND = 1_000_000;
@@ -45,6 +46,8 @@ final class OwnerSubject {
   private final AuthCalls calls;
   private final Draw draw;
 
+  /// Creates the client of one user.
+  ///
   /// @param name the name of the home's owner, even if the subject is another user of that tenant
   OwnerSubject(
       String name,
@@ -66,7 +69,7 @@ final class OwnerSubject {
     return user + "-" + number;
   }
 
-  /// Calls until a time.
+  /// Makes random calls up to the time `until`.
   void begin(long until) {
     var timeline = cluster.world.timeline();
     cluster.world.hosts().forEach(this::act);

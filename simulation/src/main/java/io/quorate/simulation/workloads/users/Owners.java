@@ -17,12 +17,14 @@ import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.Map;
 
-/// Root gives users a home, takes it away, and gives them another. Each user is an [OwnerSubject].
+/// A workload in which root gives users a home group, takes it away, and gives them another. Each
+/// user is an [OwnerSubject].
 final class Owners {
   private static final long ACTIVITY = 2_000_000_000L;
   private static final String GROUPS = "quorate.v1.Groups/";
 
-  /// Each group costs the time of its replicas.
+  /// The maximum number of users. It is small because the replicas of each user's groups take time
+  /// to simulate.
   private static final int MAX_USERS = 4;
 
   private final SimulatedCluster cluster;
@@ -42,7 +44,8 @@ final class Owners {
     return isBusy;
   }
 
-  /// Handles one user after the other until a time. Authentication must be on.
+  /// Sets up and evicts one user after the other, up to the time `until`. Authentication must be
+  /// on.
   void begin(long until) {
     isBusy = users < MAX_USERS && (users == 0 || cluster.world.timeline().now() < until);
     if (isBusy) {
@@ -80,7 +83,8 @@ final class Owners {
         });
   }
 
-  /// A creation may be refused while nodes are down. The user is then given up.
+  /// Creates a home group for a user. The creation may be refused while nodes are down, and the
+  /// user is then abandoned.
   private void create(String name, int number, Runnable next, Runnable then) {
     var request =
         CreateGroupRequest.newBuilder()
@@ -113,7 +117,8 @@ final class Owners {
         });
   }
 
-  /// Makes one attempt, because a late one could undo the next step.
+  /// Calls as root, with only one attempt, because an attempt that took effect late could undo the
+  /// next step.
   private void asRoot(String method, MessageLite.Builder request, Runnable failed, Runnable done) {
     calls.onceAsRoot(
         GROUPS + method, request, answer -> (answer.code() == 0 ? done : failed).run());

@@ -36,12 +36,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// A tenant beside another one. Its owner adds a user, who works as an [OwnerSubject] until it
-/// loses its role. Meanwhile the owner manages users and roles at random, and often names those of
-/// the neighbour or of the cluster (U6).
+/// Simulates one of two neighbouring tenants. The tenant's owner adds a user, who works as an
+/// [OwnerSubject] until it loses its role. Meanwhile the owner manages users and roles at random,
+/// and often names those of the neighbour or of the cluster (U6).
 ///
 /// All names that a tenant adds begin with the name of its owner. Each tenant has a user and a role
-/// called `guard`, which only the neighbouring tenant tries to change. So they must never change.
+/// called `guard`, which only the neighbouring tenant tries to change. That user and that role must
+/// therefore never change.
 final class TenantSubject {
   private static final long MILLISECOND = 1_000_000;
   private static final long ACTIVITY = 2_000 * MILLISECOND;
@@ -79,7 +80,7 @@ final class TenantSubject {
     return owner + "-" + name + "@" + homeOf(owner);
   }
 
-  /// Authentication must be on.
+  /// Sets up the tenant, and starts its calls. Authentication must be on.
   ///
   /// @param end the time at which the tenant is given up if it is not set up yet
   void begin(long end) {
@@ -109,7 +110,7 @@ final class TenantSubject {
         });
   }
 
-  /// A call that does no harm if it takes effect late, or twice.
+  /// One call of the tenant's setup. It does no harm if it takes effect late, or twice.
   private record Step(Rpc.Metadata caller, String method, MessageLite.Builder request) {}
 
   private void setUp(List<Step> left, Runnable then) {
@@ -159,7 +160,8 @@ final class TenantSubject {
     return grant;
   }
 
-  /// The grant has one attempt, because a late one could undo the revocation.
+  /// Grants the user its role, and lets it log in and work. The grant is attempted only once,
+  /// because a late attempt could undo the revocation.
   private void admit(String app) {
     ask(
         asOwner,
@@ -191,7 +193,8 @@ final class TenantSubject {
     return List.of(homeOf(neighbour), SimulatedCluster.GROUPS.getLast());
   }
 
-  /// Makes one attempt, and continues if it succeeds.
+  /// Makes one attempt of a call of etcd's `Auth` service, and passes the answer to `then` only if
+  /// the call succeeds.
   private void ask(
       Rpc.Metadata caller, String method, MessageLite.Builder request, Consumer<Answer> then) {
     calls.once(
@@ -211,7 +214,7 @@ final class TenantSubject {
     var foreign = draw.pick(List.of(nameIn(neighbour, "guard"), neighbour, "user1"));
     var user = draw.chance(0.5) ? own : foreign;
     var role = draw.pick(List.of(own, Role.ROOT, foreign));
-    // The second administrator exists only at times.
+    // Some calls come from the tenant's second administrator, `ops`, who exists only at times.
     var caller = draw.chance(0.8) ? asOwner : withCertificate(nameIn(owner, "ops"));
     Consumer<Answer> change = _ -> verify();
     switch (draw.below(12)) {
@@ -256,7 +259,8 @@ final class TenantSubject {
     check(name.startsWith(owner), "U6", "%s sees the user or role %s", owner, name);
   }
 
-  /// Checks the policy of each running node.
+  /// Checks in the policy of each running node that the tenant's users and roles have not been
+  /// changed from outside.
   void verify() {
     for (var store : cluster.stores(GroupEntry.DEFAULT)) {
       store.groups().numberOf(homeOf(owner)).ifPresent(home -> verify(store.policy(), home));
@@ -289,7 +293,8 @@ final class TenantSubject {
           role,
           owner);
     }
-    // The user `app` is added after the guards, and nobody deletes it.
+    // If the user `app` exists, the user and the role `guard` must exist too, because `app` is
+    // added after them. No client deletes `app`.
     check(
         policy.user(owner) != null
             && (policy.user(nameIn(owner, "app")) == null

@@ -27,9 +27,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Root turns authentication on, and then gives users rights in three groups and takes them away.
-/// Each user is an [AuthSubject]. Beside them, [Owners] get groups of their own, and two tenants
-/// manage their users ([TenantSubject]).
+/// A workload in which root turns authentication on, and then gives users rights in three groups
+/// and takes them away. Each user is an [AuthSubject]. Beside them, [Owners] get groups of their
+/// own, and two tenants manage their users ([TenantSubject]).
 public final class UserWorkload implements Workload {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -37,16 +37,17 @@ public final class UserWorkload implements Workload {
   /// How long a user keeps calling.
   private static final long ACTIVITY = 2 * SECOND;
 
-  /// After this time without faults, all changes must be answered.
+  /// The time without faults within which all changes of users and roles must be answered.
   private static final long REPAIR = 20 * SECOND;
 
   /// Time for the last writes of the users to take effect or to fail.
   private static final long LATE_WRITES = 10 * SECOND;
 
-  /// Users that get their rights before the faults, when a chain of changes seldom fails.
+  /// The number of users that get their rights before the faults begin, because a chain of changes
+  /// seldom fails at that time.
   private static final int PREPARED = 12;
 
-  /// A call of etcd's `Auth`.
+  /// A call of etcd's `Auth` service that changes a user's rights.
   ///
   /// @param forbids the groups in which the user has no right afterwards
   private record Change(
@@ -67,6 +68,8 @@ public final class UserWorkload implements Workload {
   private int users;
   private int lanes;
 
+  /// Creates the workload.
+  ///
   /// @param lanes the number of users that root handles at the same time
   public UserWorkload(SimulatedCluster cluster, Draw draw, int lanes) {
     this.cluster = cluster;
@@ -173,7 +176,8 @@ public final class UserWorkload implements Workload {
         List.of());
   }
 
-  /// A grant without an answer could take effect after the revocation, so its user is given up.
+  /// Applies the changes that give a user its rights. If a grant gets no answer, the user is
+  /// abandoned, because that grant could take effect after the revocation.
   private void setUp(String name, List<Change> left, Runnable then) {
     if (left.isEmpty()) {
       ready.add(name);
@@ -195,7 +199,7 @@ public final class UserWorkload implements Workload {
     calls.asRoot("etcdserverpb.Auth/" + change.method, change.group, change.request, then);
   }
 
-  /// One of the ways to take all rights away.
+  /// Draws one of the ways to revoke all rights of a user, and returns its calls.
   private List<Change> revocation(String name) {
     var all = SimulatedCluster.GROUPS;
     return switch (draw.below(5)) {
