@@ -7,7 +7,7 @@ package io.quorate.base;
 /// carry the number, because a newer version may name a level that this list lacks. Numbers must
 /// never change.
 public enum FeatureLevel {
-  /// A state records its feature level, and clients may use sessions.
+  /// From this level on, a state records its feature level, and clients may use sessions.
   SESSIONS(1),
   /// A cluster may have other groups than `default`.
   GROUPS(2),
@@ -21,39 +21,44 @@ public enum FeatureLevel {
   CHANGES(5),
   /// From this level on, a cluster may have users and roles.
   USERS(6),
-  /// One request may delete any number of keys.
+  /// From this level on, one request may delete any number of keys.
   LARGE_DELETES(7),
-  /// A store may keep large values in files of their own.
+  /// From this level on, a store may keep large values in files of their own.
   VALUE_FILES(8),
 
-  /// No compaction discards the log of a user's state machine.
+  /// From this level on, compaction does not discard the log of a state machine that an application
+  /// replicates through a group.
   MACHINES(9),
 
-  /// A user may have a group as a home, and a group may have limits of its own.
+  /// From this level on, a user may have a *home*: a group that serves the user's calls without
+  /// being named in them. A group may also have limits of its own.
   HOMES(10),
 
-  /// A group may have its replicas on some of the nodes. Nodes may have zones, and be drained.
+  /// From this level on, a group may have its replicas on only some of the nodes. Nodes may belong
+  /// to zones, and may be drained.
   PLACEMENT(11),
-  /// A store records the size that it has counted for its data. A node asks for memory at the
-  /// receiving node before it sends the large response to a forwarded call.
+  /// From this level on, a store records the size that it has counted for its data. Also, before a
+  /// node sends a large response to a forwarded call, it asks the receiving node for the memory to
+  /// hold that response.
   ACCOUNTS(12),
-  /// Long leases keep their remaining time when the leader changes.
+  /// From this level on, long leases keep their remaining time when the leader changes.
   LEASE_TICKS(13),
   /// From this level on, the consensus terms of a restored group continue above the terms of the
   /// group that it replaces.
   CONTINUED_TERMS(14),
-  /// A store applies further commands while it writes the changes of a large delete.
+  /// From this level on, a store applies further commands while it writes the changes of a large
+  /// delete.
   BACKGROUND_DELETES(15),
   /// From this level on, an image holds the storage engine's entries and the value files in the
   /// form in which they are stored.
   BULK_IMAGES(16),
-  /// A group may be a tree of znodes, for the clients of ZooKeeper.
+  /// From this level on, a group may be a tree of znodes, for the clients of ZooKeeper.
   TREES(17),
-  /// A replica with a full disk stops following, if the other voters suffice. A node may compact
-  /// the revision of a large delete, to make room.
+  /// From this level on, a replica with a full disk stops following the log if the other voters
+  /// suffice. A node may also compact the revision of a large delete, to free disk space.
   FULL_DISKS(18),
-  /// Nodes far from the leader count acknowledgements and confirm reads themselves. A group may
-  /// name the zones for its replicas and its leader.
+  /// From this level on, a node far from the leader counts the acknowledgements of its writes and
+  /// confirms its reads itself. A group may also name the zones for its replicas and its leader.
   DISTANCES(19),
   /// From this level on, a tree's ACLs may have the schemes `sasl` and `x509`, and the password of
   /// a session identifies the connection that handed it out.
@@ -63,12 +68,14 @@ public enum FeatureLevel {
   /// engine's own files instead of the engine's entries.
   ENGINE_FILES(21),
 
-  /// A session of a tree keeps its password, as in ZooKeeper.
+  /// From this level on, a ZooKeeper session keeps the same password for its whole life, as it does
+  /// in ZooKeeper.
   FIXED_PASSWORDS(22),
 
   /// From this level on, a group may follow a running etcd, which is how data are moved from etcd.
   FOLLOWING(23),
-  /// An era may have local reads, for which each replica delays applying its entries.
+  /// From this level on, an era may enable local reads: linearizable reads that reuse a recent read
+  /// index, which is safe because each replica delays applying its entries.
   LOCAL_READS(24),
 
   /// From this level on, a large group has a separate storage engine, and the group's images may

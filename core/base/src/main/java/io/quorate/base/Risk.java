@@ -9,7 +9,8 @@ public enum Risk {
   /// and the target does not.
   OPEN_ACCESS,
 
-  /// The users, passwords or permissions of the target may differ from those of the source.
+  /// The risk that the users, passwords or permissions of the target differ from those of the
+  /// source.
   OTHER_USERS,
 
   /// The risk that remains when a check of access rights or of data could not run.

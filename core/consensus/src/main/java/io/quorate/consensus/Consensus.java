@@ -32,9 +32,9 @@ public interface Consensus {
 
   Standing standing();
 
-  /// Marks an entry at the leader. The entry's origin, which is the replica that has proposed it,
-  /// may then [count][Input.Counted] the entry's acknowledgements itself. The origin may then learn
-  /// of the decision before the leader does, so each later read index of this term must be at least
-  /// `index`.
+  /// Called on the leader to *mark* an entry, which lets the entry's origin (the replica that has
+  /// proposed it) [count][Input.Counted] the entry's acknowledgements itself. The origin may then
+  /// learn of the decision before the leader does, so each later read index of this term must be at
+  /// least `index`.
   void mark(long index);
 }

@@ -252,7 +252,8 @@ public record Era(
         origin);
   }
 
-  /// The term that clients see for a term of this era. It never decreases from one era to the next.
+  /// Converts a term of this era to the term that clients see. That term includes the era's number,
+  /// so it never decreases from one era to the next.
   public long visibleTerm(long term) {
     return ((number - 1) << Integer.SIZE) + term;
   }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// frame. It also covers the disk id, so that a client cannot write a value that would be mistaken
 /// for a frame.
 ///
-/// @param number of the frame
-/// @param offset in its segment
+/// @param number the frame's number
+/// @param offset the frame's offset in its segment
 /// @param previous checksum of the frame before
 /// @param proven all frames with lower numbers were durable when this one was written
 record Frame(long number, long offset, int previous, long proven, int checksum, Bytes body) {

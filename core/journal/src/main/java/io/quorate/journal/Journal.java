@@ -100,8 +100,9 @@ public final class Journal {
   private long proofDue = NEVER;
   private boolean isFrugal;
 
-  /// The oldest frame that may count as [recent][#recentStart] and be retained. Earlier frames are
-  /// not retained, because an erasure has to remove them from the files.
+  /// The oldest frame that the journal may retain among its [recent][#recentStart] records. Earlier
+  /// frames are not retained, because an [erasure][#beginErasure] has to remove their records from
+  /// the files.
   private long retainedFrom;
 
   private long marks;
@@ -361,8 +362,8 @@ public final class Journal {
     return segments.oldestClean() != null;
   }
 
-  /// Stops retaining the recent records that precede the first clean segment of an erasure (see
-  /// [#beginErasure]). The groups then have to [#release] these records.
+  /// Stops retaining the recent records that were written before an erasure switched to a segment
+  /// without old content (see [#beginErasure]). The groups then have to [#release] these records.
   public void endRetention() {
     retainedFrom = Objects.requireNonNull(segments.oldestClean()).firstFrame();
   }
@@ -378,7 +379,8 @@ public final class Journal {
   }
 
   /// Sets whether the journal is *frugal*. A frugal journal keeps no segment for followers or for
-  /// reuse, because its disk needs the space. The groups have to [#release] their frames anew.
+  /// reuse, because its disk needs the space. After a change, the groups have to call [#release]
+  /// again.
   public void setFrugal(boolean isFrugalNow) {
     isFrugal = isFrugalNow;
     retire();

@@ -199,7 +199,8 @@ final class Scan {
     }
   }
 
-  /// Detects missing frames at the very end, which only the end mark can prove.
+  /// Detects frames that are missing at the very end of the journal. Only the [EndMark], which
+  /// records the journal's length in a separate file, can prove that they existed.
   private void checkEndMark(Segment last) throws DamageException {
     var mark = EndMark.read(disk, diskId);
     if (mark == null) {

@@ -94,10 +94,10 @@ final class Segments {
     return inUse.getLast();
   }
 
-  /// The oldest segment to keep, so that the completed segments from that one on have at least
-  /// `bytes` together. At least one completed segment is kept, and for this rule the small first
-  /// segments of a journal count as one. If all segments together are too small, the result is the
-  /// oldest segment.
+  /// Returns the oldest segment that must be kept so that the completed segments from it on hold at
+  /// least `bytes` together. At least one completed segment is kept. A journal's first segments are
+  /// smaller than usual, so enough of them are kept to make up one segment of the usual size. If
+  /// all segments together are too small, the result is the oldest segment.
   Segment oldestRecent(long bytes) {
     var newestFirst = inUse.descendingIterator();
     var oldest = newestFirst.next();
@@ -238,7 +238,8 @@ final class Segments {
     return true;
   }
 
-  /// Deletes the segments that end before a frame. Keeps one of the usual size for reuse.
+  /// Deletes the segments that end before `frame`, except that one file of the usual segment size
+  /// is kept for reuse.
   void retireBefore(long frame) {
     while (inUse.size() > 1 && inUse.getFirst().lastFrame() < frame) {
       var segment = inUse.removeFirst();

@@ -10,8 +10,9 @@ final class Checkpoints<R> {
 
   private final Node<R> node;
 
-  /// The list index of the group that comes first in the next turn. It rotates, so that each group
-  /// gets its turn even if a new segment begins before all groups are done.
+  /// The list index of the group whose checkpoint is written first in the next pass over the
+  /// groups. It rotates, so that each group is reached even if a new journal segment begins before
+  /// all groups are done.
   private int next;
 
   private boolean isUnderWay;

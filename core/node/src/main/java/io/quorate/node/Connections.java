@@ -87,8 +87,8 @@ final class Connections {
     peers.follow(roster);
     roster.removed().forEach(admission::forget);
     if (roster.usesPlacement()) {
-      // Heartbeats are needed even without a second group, or the other nodes would count this node
-      // as down.
+      // With placement, heartbeats are needed even if this node has only one group. Otherwise the
+      // other nodes would count this node as down.
       beginHeartbeats();
     }
   }

@@ -82,7 +82,9 @@ final class CutLinks {
     }
     reports.forEach((leader, report) -> {
       if (!node.health().of(leader).isWorseThan(State.SLOW)) {
-        links.reportNow(); // the leader hands over only to a node whose links it knows
+        // This node reports its links first, because a leader hands over only to a node whose links
+        // it knows.
+        links.reportNow();
         send(report, other -> other == leader);
       }
     });

@@ -34,7 +34,8 @@ public enum Fitness {
   /// The replica has left its group, or some node knows that the group is deleted. This is final.
   GONE;
 
-  /// The failure of a call that needs the leader; null for a replica that is fit.
+  /// Returns the failure with which a replica in this state refuses calls that need the leader, or
+  /// null if the replica is fit to serve.
   public @Nullable CallFailure refusal() {
     return switch (this) {
       case FIT -> null;

@@ -71,8 +71,8 @@ public final class FullDisks {
 
   /// Whether a group may grow, as far as the disks of its members are concerned.
   public boolean allowGrowth(Group<?> group) {
-    // A replica that has not begun is not checked, because the era of a node that waits to join
-    // comes from its flags, and may have invalid quorums.
+    // A replica whose group has not begun on this node is not checked. A node that waits to join
+    // takes its era from its command-line flags, and that era may have invalid quorums.
     if (!disks.hasFullDisks() || !group.replica().hasBegun()) {
       return true;
     }
@@ -211,8 +211,8 @@ public final class FullDisks {
     }
     if (group.isLeader() || isElecting(group)) {
       replica.follow(true);
-      // The next check follows soon, because the group keeps growing while this full node leads or
-      // votes.
+      // The check is repeated soon, because the group keeps growing as long as this node, whose
+      // disk is full, still leads or votes.
       actsAt = now + timeoutNanos / 50;
     } else if (group.number() == Node.DEFAULT_GROUP && needsDirectory()) {
       replica.follow(true);

@@ -226,8 +226,8 @@ public final class Group<R> {
 
   // The methods below are the group's interface for the services that handle clients' calls.
 
-  /// Whether the group takes calls. If so, wakes the replica. After [#stop], fails the call
-  /// instead.
+  /// Returns whether the group accepts calls, and wakes the replica if it does. After [#stop], it
+  /// fails the given call and returns false.
   private boolean isOpen(Callback<?> callback) {
     if (isStopped) {
       callback.onFailure(CallFailure.STOPPED);

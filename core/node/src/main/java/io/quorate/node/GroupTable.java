@@ -56,8 +56,8 @@ public final class GroupTable<R> {
   /// The undecided entries of all groups together may take this many times the limit of one group.
   private static final int FULL_GROUPS = 4;
 
-  /// Each group keeps a window of decided entries in memory. If more groups than this are awake,
-  /// they share the memory of this many full windows.
+  /// The number of groups that can each keep the maximum amount of decided entries in memory. If
+  /// more groups than this are awake, they share the memory of this many groups.
   private static final int FULL_WINDOWS = 32;
 
   /// What the groups need from their node.
@@ -241,9 +241,10 @@ public final class GroupTable<R> {
     return retired.containsKey(number);
   }
 
-  /// Deletes the data of all groups up to a number that are neither open nor retired. A crash may
-  /// have undone the removal of their data after the journal had forgotten them. All replicas that
-  /// the durable directory of groups places on this node must be open.
+  /// Deletes the data of all groups with numbers up to `lastNumber` that are neither open nor
+  /// retired. Such data can exist because a crash may have undone their removal after the journal
+  /// had forgotten the group. Before this call, all replicas that the durable directory of groups
+  /// places on this node must have been opened.
   public void deleteRemains(int lastNumber) {
     var kept = new TreeSet<>(byNumber.keySet());
     kept.addAll(retired.keySet());
@@ -300,8 +301,8 @@ public final class GroupTable<R> {
     if (known.deletions() == deletions) {
       return;
     }
-    // The nodes that count as down get the list of deleted groups, because a node that is only
-    // paused finds it in its socket when it resumes.
+    // The list of deleted groups is sent to the nodes that count as down, because a node that is
+    // only paused will find the list in its socket when it resumes.
     tellDeletions(node::isDown);
     for (var group : groups) {
       if (known.isDeleted(group.number())) {
@@ -354,8 +355,8 @@ public final class GroupTable<R> {
       node.onOtherGroup();
     }
     if (known.isDeleted(number)) {
-      // This node's directory of groups lags, and has only just created a group that is deleted
-      // already.
+      // The group is already known to be deleted. This node's directory of groups lags behind, and
+      // has only just created it.
       made.leave();
     }
     return made;

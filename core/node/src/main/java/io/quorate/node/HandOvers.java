@@ -50,8 +50,9 @@ public final class HandOvers {
     this.node = node;
   }
 
-  /// How long a hand-over to one of these members may take at present. With its election, it needs
-  /// up to five round trips behind the data on the links.
+  /// Returns how long a leadership transfer to one of these members may take at present. Including
+  /// its election, a transfer needs up to five round trips, each of which may be queued behind
+  /// other data on the links.
   public long durationNanos(Collection<ReplicaId> targets) {
     return node.timing().electionNanos() + 5 * node.links().backlogNanos(targets);
   }

@@ -52,9 +52,9 @@ public final class LeaderChoice {
     return isWellPlaced(group, other) && isWellEnough(other);
   }
 
-  /// Whether a node is a good place for a group's leader by a clear margin. A move that only
-  /// balances the leaders needs that margin, because a small change would otherwise move the leader
-  /// away again.
+  /// Whether a node is a good place for a group's leader by a clear margin. A transfer that only
+  /// balances the leaders over the nodes needs that margin, because a small change in the
+  /// measurements would otherwise move the leader away again.
   boolean suitsClearly(Group<?> group, long other) {
     return isWellPlaced(group, other)
         && node.health().of(other) == State.HEALTHY

@@ -207,9 +207,9 @@ final class LeaderSpread<R> {
     return node.now() - time >= QUIET_TIMEOUTS * node.timing().electionNanos();
   }
 
-  /// Hands over the groups for which this node is outside of the leader zone, or far from a quorum.
-  /// A new leader first waits a while, because its predecessor may have handed over in order to
-  /// stop.
+  /// Hands over the leadership of the groups for which this node is outside the leader zone, or far
+  /// from a quorum. A node that has only just become the leader waits a while first, because its
+  /// predecessor may have handed over in order to shut down.
   ///
   /// @param mayMove false while the leaders are to stay after an operator's move. Groups still
   ///   return to their leader zone then
@@ -258,9 +258,9 @@ final class LeaderSpread<R> {
     return report == null || !node.isReachable(other) ? -1 : report.load();
   }
 
-  /// Whether this node is among the busiest, and much busier than the least busy one. Nodes within
-  /// a quarter of the highest load count too, because the busiest one may have no group that can
-  /// move.
+  /// Whether this node is among the busiest nodes, and much busier than the least busy one. Any
+  /// node with at least three quarters of the highest load counts as among the busiest, because the
+  /// very busiest one may have no group that can move.
   private boolean isBusiest() {
     long here = loads.total();
     var others =
@@ -348,8 +348,9 @@ final class LeaderSpread<R> {
         .count();
   }
 
-  /// Chooses a group to hand over to a node; null if none may move. Prefers a group that is awake
-  /// if this node leads more of those than the other node does, and otherwise one that sleeps.
+  /// Chooses a group whose leadership to hand over to the node `to`, or returns null if none may
+  /// move. If this node leads more awake groups than that node does, an awake group is preferred,
+  /// and otherwise a sleeping one.
   private @Nullable Group<R> choose(long to) {
     boolean prefersAsleep = led(node.id(), true) <= led(to, true);
     Group<R> found = null;

@@ -259,8 +259,8 @@ public final class Node<R> implements Scheduler {
     return handOvers;
   }
 
-  /// From now on, checks regularly whether a group should have another leader. A node with one
-  /// group needs that only if there are zones or distances.
+  /// Starts the periodic checks of whether a group should have another leader. A node with only one
+  /// group needs them only if the cluster has zones or nodes that are far apart.
   public void watchLeaders() {
     leaderSpread.begin();
   }
@@ -456,7 +456,8 @@ public final class Node<R> implements Scheduler {
     return startup.isAwaitingAdmission();
   }
 
-  /// Whether this node awaits its admission, and has met no cluster that it would have to join.
+  /// Whether this node is about to found a cluster: it waits for the other founders to admit it,
+  /// and has met no running cluster that it would have to join instead.
   public boolean isFounding() {
     return startup.isAwaitingAdmission() && connections.enrolment.obstacle() == null;
   }

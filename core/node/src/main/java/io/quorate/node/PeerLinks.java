@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /// Measures a node's links: their [Distances], [Backlogs] and [Lags].
 final class PeerLinks implements Links {
-  /// A link counts as full, that is saturated, if its backlog is longer than this many ticks.
+  /// The number of ticks that the backlog of a link must exceed for the link to count as saturated.
   private static final int FULL_TICKS = 3;
 
   /// The minimum retransmission timeout of TCP. A link counts as stalled if its data stay
@@ -167,10 +167,10 @@ final class PeerLinks implements Links {
     return backlogs.nanos(other) + overloadNanos(other);
   }
 
-  /// Returns the extra time that a node gets to answer. Messages to an overloaded node wait behind
-  /// its other work, so it gets a further election timeout, because an election would only add to
-  /// the load. If it dies, that is noticed as quickly as usual, because its connections close or
-  /// its host falls silent.
+  /// Returns the extra time that a node gets to answer before it counts as failed. An overloaded
+  /// node gets a further election timeout, because messages wait behind its other work and an
+  /// election would only add to the load. If such a node dies, that is still noticed as quickly as
+  /// usual, because its connections close or its host falls silent.
   long overloadNanos(long other) {
     return other != node.id() && lags.isOverloaded(other) ? node.timing().electionNanos() : 0;
   }

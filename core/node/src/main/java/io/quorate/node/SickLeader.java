@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// already sick. So an operator can make a sick node the leader, but a request from before the
 /// sickness does not prolong an outage.
 final class SickLeader {
-  /// The minimum interval between two periods of sickness in which this node hands over groups
-  /// whose leases are running out. A new leader renews all short leases, so frequent moves could
-  /// keep a lease from ever expiring.
+  /// The minimum interval between two periods of being too slow or badly connected in which this
+  /// node hands over groups whose leases are about to expire. A new leader renews all short leases,
+  /// so frequent moves could keep a lease from ever expiring.
   private static final long RENEWAL_NANOS = 600_000_000_000L;
 
   /// A planned leadership transfer: the successor, and the reason to log.

@@ -202,9 +202,9 @@ final class Startup {
     return isLeaving() ? Node.Service.LEAVING : Node.Service.SERVING;
   }
 
-  /// Whether clients should move to other nodes because this one leaves the cluster. That holds
-  /// only once a voter that stays is reachable. Until its successors vote, this node is the only
-  /// one that can serve.
+  /// Whether clients should move to other nodes because this node is leaving the cluster. That
+  /// holds only once a voter that is not leaving is reachable, because until its successors have
+  /// votes, this node is the only one that can serve.
   private boolean isLeaving() {
     var roster = peers.roster();
     return roster != null

@@ -67,7 +67,8 @@ final class EraChange {
 
   // The methods below enter the first era after the replica has been opened.
 
-  /// Continues in the era of the journal, or in the era of the state if it is later.
+  /// Resumes after a restart in the era that the journal records, or in the era of the state
+  /// machine's stored state if that is later.
   void restore(JournalHistory history, StateMachine.Durable state) {
     var records = history.records();
     var ofState = state.metadata().isEmpty() ? era() : ReplicaMetadata.of(state).era();
@@ -114,7 +115,8 @@ final class EraChange {
 
   // The methods below take the replica from one era to the next.
 
-  /// Enters the era if this is the first step in it.
+  /// Prepares a consensus step: if it is the replica's first step in its era, creates the era's
+  /// consensus machine.
   void beforeStep() {
     if (replica.state() instanceof ReplicaState.Waiting) {
       replica.consensus().enter(applier.decided());

@@ -14,7 +14,8 @@ record HangDetector(
     SlowDisks slowDisks,
     Participation replica,
     long timeoutNanos) {
-  /// How many timeouts the preparation of a command that scans many keys may take.
+  /// The multiple of the usual timeout that the state machine may take to prepare a command that
+  /// scans many keys, before its storage counts as hanging.
   private static final int PREPARATION_TIMEOUTS = 10;
 
   /// Returns how long the running journal flush or the present wait for storage has lasted, or 0 if

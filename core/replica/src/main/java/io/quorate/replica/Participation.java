@@ -29,8 +29,9 @@ final class Participation {
   /// The highest term so far, with its leader if this replica has known one.
   private Leadership highest = Leadership.NONE;
 
-  /// Whether the node keeps the replica from taking part. This is a flag beside the state, because
-  /// the node may withhold a replica in any state, and transitions continue meanwhile.
+  /// Whether the node keeps the replica from taking part in its group. This is a separate flag
+  /// instead of a [ReplicaState], because the node may withhold a replica in any state, and state
+  /// transitions continue meanwhile.
   private boolean isWithheld;
 
   /// Creates the initial state of a replica that has just been opened.
@@ -177,9 +178,9 @@ final class Participation {
         now);
   }
 
-  /// Tells the listener of a new era. If the log is at the era's base, the era's first leader is
-  /// reported as the leader at once. Callers then send their proposals to that leader, whose
-  /// consensus machine orders them as soon as it has entered the era.
+  /// Tells the listener of a new era. If no entry of that era is decided yet, the leader that the
+  /// era names as its first is reported at once. Callers then send their proposals to that leader,
+  /// whose consensus machine orders them as soon as it has entered the era.
   void reportEra(long decided) {
     var era = era();
     listener.onEra(era);

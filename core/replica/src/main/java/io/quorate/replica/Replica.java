@@ -81,8 +81,9 @@ public final class Replica<R> {
   /// @param hasPredecessor whether the node has had another replica of the group since it started.
   ///   That replica deletes its own data, once its last reader has finished
   public void join(boolean hasPredecessor) {
-    // Refuses images from before this era. A lagging member may offer a state that is older than
-    // one that this node has already shown its clients, possibly before a restart.
+    // State images from before this era are refused. A lagging member could otherwise supply a
+    // state that is older than what this node has already shown its clients, possibly before a
+    // restart.
     parts.catchUp.refuseImagesBefore(era().base());
     if (!hasPredecessor) {
       parts.stateMachine.deleteRemains();
@@ -344,7 +345,8 @@ public final class Replica<R> {
     return parts.participation.isWithheld();
   }
 
-  /// Whether journal or storage have not answered for so long that another replica should lead.
+  /// Whether the journal or the storage has been unresponsive for so long that another replica
+  /// should lead.
   private boolean isHanging(long now) {
     return now >= parts.hangs.deadline(1);
   }
@@ -366,7 +368,8 @@ public final class Replica<R> {
     return parts.catchUp.behindNanos(now);
   }
 
-  /// Whether another replica should lead, because journal or storage do not answer here.
+  /// Whether another replica should lead, because this replica's journal or storage is
+  /// unresponsive.
   public boolean isImpaired() {
     return consensus().isImpaired();
   }

@@ -269,7 +269,8 @@ final class ReplicaParts<R>
   @Override
   public void onAsleep() {
     readers.clear();
-    // Drops the decided entries from memory. A replica that is down will catch up from the journal.
+    // A sleeping replica drops its decided entries from memory. A member that is down and lacks
+    // them will catch up from the journal.
     participation.consensus().limitWindow(0);
     listener.onSleepChange();
   }
@@ -356,8 +357,8 @@ final class ReplicaParts<R>
   public StateMachine.Installation begin(ReplicaMessage.Offer offer) {
     var directory = "%s-%s".formatted(offer.at().index(), settings.self().incarnation());
     // The directory's name includes the era that has added this replica. Otherwise an earlier
-    // replica on this node, which may have got the same image, could delete the directory with a
-    // delayed clean-up.
+    // replica on this node that received the same image could have the same directory name, and its
+    // delayed clean-up could delete this directory.
     return stateMachine.install(
         settings.isDefault() ? directory : directory + "-" + participation.id().era());
   }

@@ -93,8 +93,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
       StorePorts ports, StoreLimits limits, DiskRoom disk, String directory) {
     var stored = ports.engines().open(directory);
     if (!Meta.isClaimed(stored)) {
-      // A new engine is claimed on the storage worker. Only that worker writes, because a write may
-      // have to wait for the disk.
+      // The format version is written to a new engine on the storage worker. Only that worker
+      // writes to the engine, because a write may have to wait for the disk.
       ports.storage().run(() -> Meta.claim(stored), () -> {});
     }
     var engine = ValueLog.openUnclaimed(stored, limits.valueFiles().on(disk), ports.pointers());
@@ -253,13 +253,14 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
   // The methods below return parts of the current state. Do not keep the returned objects, because
   // installing an image replaces them.
 
-  /// The state of a subject, such as [Sessions]. Only commands may change it.
+  /// Returns one part of the store's state, such as [Sessions], by its class. Only commands may
+  /// change it.
   public <S> S subject(Class<S> type) {
     return state.context().get(type);
   }
 
-  /// Sets the observer to which a subject reports its changes. The observer stays registered when
-  /// an image replaces the state.
+  /// Sets the observer to which one part of the state (a `Subject`) reports its changes. The
+  /// observer stays registered when an image replaces the state.
   public <T> void observe(Class<T> type, T observer) {
     observers.put(type, observer);
   }

@@ -75,8 +75,8 @@ public final class AccountTree {
         });
   }
 
-  /// Counts a new connection. If there are too many, the account with the most connections loses
-  /// one.
+  /// Registers a new connection. If the node then has too many connections, it closes one of the
+  /// account that has the most.
   public Client connect(String address, Runnable close) {
     var client = new Client(this, address, close, true);
 
@@ -166,12 +166,14 @@ public final class AccountTree {
     return level > 0 && held + more <= limit - (level - 1) * (limit / 16);
   }
 
-  /// The level closest to the root on which the charge's account, or an ancestor of it, would still
-  /// be small with `more` bytes added; 0 if there is none.
+  /// Returns the tree level closest to the root on which the charge's account, or an ancestor of
+  /// it, would still be *small* with `more` bytes added, or 0 if there is no such level. An account
+  /// is small while it holds no more than its share of the reserved quarter of the memory limit.
   int highestSmallLevel(Charge charge, long more) {
     int level = 0;
     // A forwarded call counts as a client of its own. Its own account holds only that call and
-    // would always be small, so it is skipped.
+    // would always be within its share of the reserved memory, so the search starts at the parent
+    // account.
     var first = charge.client().isConnection() ? charge.account() : charge.account().parent();
 
     for (var each = first; each != null && each.level() > 0; each = each.parent()) {
@@ -186,8 +188,8 @@ public final class AccountTree {
     if (hasRoom(charge, more)) {
       return true;
     }
-    // Unread responses do not count here, because their memory becomes free anyway: their clients
-    // either read them or are evicted after a timeout.
+    // Unread responses do not count towards the threshold for an eviction, because their memory
+    // becomes free anyway: their clients either read them or are evicted after a timeout.
     if (highestSmallLevel(charge, more) > 0 && bytes() - unreadBytes > limit / 4 * 3) {
       evictions.evictLargest();
       return bytes() + more <= limit;
@@ -244,7 +246,8 @@ public final class AccountTree {
       var waiter = waiters.get(charge);
 
       if (waiter != null && mayContinue(charge, waiter, bytes() + promised)) {
-        // A waiting response is not counted here, because it reserves its memory itself.
+        // A resumed response is not added to the promised memory, because it reserves its memory
+        // itself.
         promised += waiter.isResponse ? 0 : waiter.bytes;
         waiters.remove(charge);
         waiter.then.run();

@@ -89,8 +89,9 @@ public final class Charge {
     return !isOpen() || tree.hasRoom(this, more);
   }
 
-  /// Like [#hasRoom], for a call that begins. If memory is short and the call's account is small,
-  /// the largest client may be evicted to make room.
+  /// Like [#hasRoom], but for a call that is just beginning. If memory is short and the call's
+  /// account is within its share of the reserved memory, the client that holds the most memory may
+  /// be evicted to make room.
   public boolean isAdmitted(long more) {
     return !isOpen() || tree.admits(this, more);
   }

@@ -15,8 +15,8 @@ import java.util.function.Function;
 final class Evictions {
   private static final long SECOND = 1_000_000_000;
 
-  /// While memory is short, the client of a large account is evicted if it leaves a response unread
-  /// for longer than this.
+  /// While memory is short, a client whose account exceeds its share is evicted if it leaves a
+  /// response unread for longer than this.
   private static final long UNREAD_NANOS = 5 * SECOND;
 
   /// A connection that reads this many bytes within [#UNREAD_NANOS] is not closed. HTTP/2
@@ -115,8 +115,8 @@ final class Evictions {
   }
 
   /// Evicts the client that holds the most memory, in a later task. Further evictions follow until
-  /// small accounts have room again. Each eviction first waits for the memory of the previous one
-  /// to become free.
+  /// the accounts that are within their share have room again. Each eviction first waits for the
+  /// memory of the previous one to become free.
   void evictLargest() {
     if (!isChoosing) {
       isChoosing = true;

@@ -31,14 +31,16 @@ public final class FairQueue<T> {
                 .thenComparingLong(lane -> lane.order));
     final ArrayDeque<Entry<T>> entries = new ArrayDeque<>(0);
 
-    /// The lane's virtual time: the `floor` of its parent when the lane began to wait, plus the
-    /// prices of its work since.
+    /// The virtual time of this lane, which is the queue of one account. It starts at the parent
+    /// lane's `floor` when the account begins to wait, and rises by the price of each piece of the
+    /// account's work.
     long used;
 
-    /// The tie-breaker between lanes that have the same virtual time.
+    /// The tie-breaker between the queues of accounts that have the same virtual time.
     long order;
 
-    /// The virtual time (`used`) that the most recently served child lane had when it was served.
+    /// The virtual time (`used`) that the most recently served child account had when it was
+    /// served. A child account that begins to wait starts at this time.
     long floor;
 
     Lane(@Nullable Account account) {

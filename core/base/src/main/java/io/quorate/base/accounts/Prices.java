@@ -20,8 +20,9 @@ public final class Prices {
   /// The memory of a lease or a session, on each replica.
   public static final long LEASE_BYTES = 400;
 
-  /// The work of decoding a call that is then refused, or that opens a stream. It is more than the
-  /// price of a served call, because that price does not include the transport's work.
+  /// The estimated work of decoding a call that is then refused, or that opens a stream. It is
+  /// higher than the price of a served call, because that price does not include the transport's
+  /// work.
   public static final long DECODING = 50;
 
   private static final long CALL = 10;

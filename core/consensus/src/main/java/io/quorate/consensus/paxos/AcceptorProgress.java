@@ -85,8 +85,8 @@ final class AcceptorProgress {
         accepted.add(slot);
       }
     }
-    // A decided slot needs no acceptance, but its message still counts as in flight until it has
-    // arrived, because it occupies the link.
+    // A decided slot needs no acceptance, but the accept request that carries it still counts as in
+    // flight until it has arrived, because it occupies the link.
     long arrived = Math.max(decided, runs.isEmpty() ? 0 : runs.getLast().last());
     long overdue = now - links.underWayNanos(id);
     if (inFlight.removeIf(
@@ -107,9 +107,10 @@ final class AcceptorProgress {
     return true;
   }
 
-  /// Whether a message must have been lost. That is the case if the member answers, the oldest
-  /// message in flight can no longer be under way, and for `patience` nanoseconds the member has
-  /// accepted either nothing or only later messages.
+  /// Whether an accept request to this member must have been lost. That is the case if three
+  /// conditions hold: the member still answers, the oldest unanswered request should have arrived
+  /// by now, and for `patience` nanoseconds the member has accepted nothing, or only later
+  /// requests.
   boolean isStuck(long now, long patience) {
     var oldest = inFlight.peekFirst();
     if (oldest == null || now - lastHeard >= patience) {

@@ -10,7 +10,8 @@ import io.quorate.base.WireReader;
 /// use the same one.
 ///
 /// Each bid (an attempt to become the leader) uses a higher round, which is made durable first, so
-/// a proposer never repeats a ballot. The place among the voters tells proposers apart.
+/// a proposer never repeats a ballot. Ballots of the same round differ by the proposer's position
+/// in the list of voters.
 ///
 /// @param place the proposer's place among the era's voters, from 1; 0 for none
 public record Ballot(long round, int place) implements Comparable<Ballot> {

@@ -221,9 +221,9 @@ public final class MultiPaxos implements Consensus {
     }
   }
 
-  /// A leader steps down when a catch-up brings decisions that it did not know. Otherwise it might
-  /// report its own proposals for these slots as chosen, although only chosen values may be
-  /// executed (P6). See [PaxosLeader#contradicts].
+  /// Handles a catch-up of the replica. A leader steps down if the catch-up brings decisions that
+  /// it did not know. Otherwise it might report its own proposals for these slots as chosen, which
+  /// would break the rule that only chosen values are executed (P6). See [PaxosLeader#contradicts].
   private void onCaughtUp(long now, long point, Effects out) {
     if (role instanceof PaxosLeader && point > log.decided()) {
       stepDownAndBid(now, Reason.SUPERSEDED.cause(), out);
@@ -339,8 +339,9 @@ public final class MultiPaxos implements Consensus {
   }
 
   /// Steps down, and at once tries to become the leader again with a new ballot. If there is
-  /// another leader, the other members will refuse the attempt. If a failed attempt has only left a
-  /// higher promise behind, they will accept a ballot above that promise.
+  /// another leader, the other members will refuse the attempt. If there is none, and the higher
+  /// promise only comes from another member's failed attempt, they will accept the new ballot,
+  /// which is above that promise.
   private void stepDownAndBid(long now, Cause why, Effects out) {
     stepDown(now, why, out);
     election.expireTimer(now);

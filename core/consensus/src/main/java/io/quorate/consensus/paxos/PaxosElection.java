@@ -44,7 +44,7 @@ final class PaxosElection {
     if (!timer.isDue(now) || paxos.log.ended()) {
       return;
     } else if (!paxos.isVoter()) {
-      // A learner starts no election. It only notices that its leader is silent.
+      // A non-voting member starts no election. It only notices that its leader is silent.
       if (leader != null) {
         paxos.stepDown(now, timer.causeOfExpiry(now, leader), out);
       }

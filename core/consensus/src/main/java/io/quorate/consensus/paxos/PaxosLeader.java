@@ -43,8 +43,9 @@ final class PaxosLeader implements PaxosRole {
   /// The next slot to propose for.
   private long next;
 
-  /// The slot of this ballot's own no-op, after all slots of earlier ballots. Reads wait until it
-  /// is decided, and with it everything that earlier ballots have chosen (P12).
+  /// The slot of the no-op that this leader has proposed after all slots of earlier ballots. Reads
+  /// wait until that slot is decided, because everything that earlier ballots have chosen is then
+  /// decided too (P12).
   private long firstOwn;
 
   /// Whether the leader has proposed a stop-sign. No further proposal may follow a stop-sign.
@@ -189,7 +190,8 @@ final class PaxosLeader implements PaxosRole {
     choose(runs, out);
   }
 
-  /// Restricts slots to those that this ballot has proposed and that are undecided.
+  /// Returns those of the accepted slots that this leader has proposed under its ballot and that
+  /// are still undecided.
   private List<Slots> proposed(List<Slots> accepted) {
     var runs = new ArrayList<Slots>(accepted.size());
     for (var run : accepted) {

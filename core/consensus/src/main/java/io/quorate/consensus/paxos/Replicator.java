@@ -44,8 +44,8 @@ final class Replicator {
     return paxos.self.timing().heartbeatNanos();
   }
 
-  /// Treats the slots up to here as accepted by all members, because they are decided and need not
-  /// be sent again.
+  /// Treats all slots up to `decided` as accepted by all members, because they are decided and need
+  /// not be sent again.
   void decidedUpTo(long decided) {
     progress.values().forEach(peer -> peer.accepted.addUpTo(decided));
   }
@@ -86,8 +86,9 @@ final class Replicator {
     }
   }
 
-  /// Returns the next proposals for a voter, and advances its next slot. A value that is known to
-  /// be chosen can be proposed under any ballot.
+  /// Returns the next proposals to send to a voter, and advances the voter's next slot past them.
+  /// They may include values that are known to be chosen, because a chosen value can be proposed
+  /// under any ballot.
   private List<Entry> slice(AcceptorProgress peer, long end) {
     var slice = new ArrayList<Entry>();
     long room = paxos.self.limits().messageBytes();

@@ -9,9 +9,11 @@ final class FollowerProgress {
     /// The leader searches for the last entry that matches the member's log, and sends only one
     /// message at a time.
     PROBING,
-    /// The logs match. Messages are pipelined, up to a limit in bytes.
+    /// The state in which the member's log matches the leader's. Messages are pipelined, up to a
+    /// limit in bytes.
     STREAMING,
-    /// The member lacks entries that the leader's window no longer holds. Its replica fetches them.
+    /// The state of a member that lacks entries which the leader no longer holds in memory. The
+    /// member's replica fetches them by catching up.
     BEHIND
   }
 

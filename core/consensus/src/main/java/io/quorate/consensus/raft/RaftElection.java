@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class RaftElection {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /// The last position in the era's list of voters that has its own [head start][#headStart]. All
-  /// later voters use the same one.
+  /// The highest position in the era's list of voters that gets a delay of its own when it lets
+  /// another candidate go first; see [#headStart]. All later positions share that delay.
   private static final int LAST_PLACE = 8;
 
   private final Raft raft;
@@ -82,8 +82,8 @@ final class RaftElection {
   }
 
   /// Schedules an early retry after a pre-vote was refused because this member's term was outdated.
-  /// The member may have the only log that can win, so it does not wait for another election
-  /// timeout. A short pause first lets it hear a leader, if there is one.
+  /// This member may be the only one whose log is recent enough to win an election, so it does not
+  /// wait for another election timeout. A short pause first lets it hear a leader, if there is one.
   void retryInNewTerm(long now) {
     timer.resumeAt(now + 2 * raft.self.timing().heartbeatNanos());
   }

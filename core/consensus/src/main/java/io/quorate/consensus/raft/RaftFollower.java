@@ -17,8 +17,9 @@ final class RaftFollower {
 
   private final Raft raft;
 
-  /// The index up to which the log is known to match the leader's of the current term. Entries
-  /// beyond it must not be decided, whatever the leader says (R8).
+  /// The index up to which this follower's log is known to match the log of the current term's
+  /// leader. Entries beyond it must not be decided, even if the leader announces a higher decided
+  /// index (R8).
   private long verified;
 
   /// The number of the latest heartbeat round in which the leader told this member that it is
@@ -43,8 +44,8 @@ final class RaftFollower {
     behindInRound = NONE;
     var log = raft.log;
     var previous = append.previous();
-    // A leader holds all decided entries (R6). So a previous entry that is decided here needs no
-    // check for a match.
+    // A leader holds all decided entries (R6). So if the entry that precedes the new ones is
+    // already decided on this follower, it is known to match the leader's log and is not checked.
     if (previous.index() > log.decided() && !log.matches(previous)) {
       long hint = Math.min(previous.index() - 1, log.lastIndex());
       hint = Math.max(log.lastUpToTerm(hint, previous.term()), log.decided());
@@ -62,10 +63,11 @@ final class RaftFollower {
     out.sendDurably(from, new RaftMessage.Appended(raft.term(), append.round(), matched));
   }
 
-  /// Whether the message contradicts an entry that is decided here. A leader holds everything
-  /// decided before its term (R6). So a later leader has decided this entry, and the sender is
-  /// outdated, even if its term is the highest known here. The sender's entries must not be
-  /// appended to a log that differs from the sender's (R4).
+  /// Whether an `Append` contradicts an entry that this follower has decided. A leader holds
+  /// everything that was decided before its term (R6). So a contradiction means that a later leader
+  /// has decided the entry, and that the sender is outdated, even if its term is the highest that
+  /// this follower knows. The sender's entries must then not be appended, because the two logs
+  /// differ (R4).
   private boolean contradictsDecided(RaftMessage.Append append) {
     var log = raft.log;
     var previous = append.previous();
@@ -111,8 +113,9 @@ final class RaftFollower {
     decideUpTo(decide.upTo(), out);
   }
 
-  /// Decides up to an entry whose acknowledgements this replica has counted itself. That is safe
-  /// because the leader has marked an entry of its own term (thesis 3.6.2).
+  /// Decides up to an entry whose acknowledgements this replica has counted itself, without waiting
+  /// for the leader. That is safe because the leader allows such counting only for entries of its
+  /// own term (thesis 3.6.2).
   void onCounted(Input.Counted counted, Effects out) {
     if (counted.term() == raft.term()) {
       decideUpTo(counted.upTo(), out);
@@ -140,9 +143,9 @@ final class RaftFollower {
     out.send(from, new RaftMessage.Position(raft.term(), behind.round(), decided));
   }
 
-  /// Handles a catch-up like an installed snapshot (thesis 5.1, figure 5.3): the entries after the
-  /// point stay only if the log holds the point itself (R15). If the point has a later term, the
-  /// member enters that term.
+  /// Handles a catch-up of the replica to the log position `point` like an installed snapshot
+  /// (thesis 5.1, figure 5.3): later entries stay only if the log holds the entry at `point` (R15).
+  /// If that entry has a later term, the member enters that term.
   ///
   /// A leader may still get the result of a catch-up that it requested as a follower. It holds
   /// everything decided before its term (R6). So if it lacks the point, a later leader has decided

@@ -33,8 +33,8 @@ final class RaftLeader implements RaftRole {
   private final QuorumContact contact;
   private final Lease lease;
 
-  /// The first entry of the term. Older entries are not decided by counting (3.6.2), and no read is
-  /// answered before this entry is decided (6.4).
+  /// The index of this leader's first entry in its term. Older entries are not decided by counting
+  /// acknowledgements (thesis 3.6.2), and no read is answered before this entry is decided (6.4).
   private final long firstIndex;
 
   /// The index of the last journaled entry. Later entries were appended in this step.

@@ -42,17 +42,18 @@ public final class JournaledTail {
     return first + entries.size() - 1;
   }
 
-  /// Returns the entries after a decided point. If the tail holds another entry at that point, or
-  /// begins later, it belongs to another history, and the result is empty (R15, Z10).
+  /// Returns the entries after the decided log position `decided`. If the tail holds a different
+  /// entry at that position, or begins after a gap, it has diverged from the decided log, and the
+  /// result is empty (R15, Z10).
   public List<Entry> behind(Point decided) {
     return last() < decided.index() || isAnother(decided)
         ? List.of()
         : entries.subList((int) (decided.index() - first) + 1, entries.size());
   }
 
-  /// Whether the tail reaches a decided point but belongs to another history. The next journal
-  /// record must then say that the tail is dropped, or the next restart would append new entries to
-  /// it.
+  /// Whether the journaled tail extends to the decided log position `decided`, but has diverged
+  /// from the decided log. The next journal record must then say that the tail is dropped, or the
+  /// next restart would append new entries to it.
   public boolean isAnother(Point decided) {
     long offset = decided.index() - first;
     return last() >= decided.index()

@@ -89,7 +89,8 @@ public final class TermLog {
     return index == base.index() ? base.term() : entry(index).term();
   }
 
-  /// The last index up to `limit` whose term is at most `term`, or the base.
+  /// Returns the last index up to `limit` whose entry has a term of at most `term`. If no entry in
+  /// memory qualifies, returns the index just before the first one in memory.
   public long lastUpToTerm(long limit, long term) {
     long index = Math.min(limit, lastIndex());
     while (index > base.index() && entry(index).term() > term) {

@@ -137,7 +137,7 @@ final class Broadcast {
 
   /// Sends proposals to a learner, within its limit.
   ///
-  /// @return false if the learner lacks entries that the window no longer holds
+  /// @return false if the learner lacks entries that the leader no longer holds in memory
   boolean propose(LearnerHandler learner, Effects out) {
     var history = zab.history;
     if (learner.next <= history.base().index()) {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 
 /// Phase 1 of a prospective leader (DSN 2011, section IV-A). Once a quorum follows it, the leader
 /// proposes an epoch above all that they have accepted. Once a quorum has accepted this epoch,
-/// leaders of older epochs can commit nothing more, and members of the quorum hold everything they
-/// have committed.
+/// leaders of older epochs can commit nothing more, and the members of the quorum hold everything
+/// that those leaders have committed.
 ///
 /// In the paper, the leader then takes the most recent history of the quorum. Here the leader was
 /// elected because it has the most recent history, so an ACK-E with an even more recent history

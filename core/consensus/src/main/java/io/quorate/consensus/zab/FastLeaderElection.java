@@ -37,8 +37,9 @@ final class FastLeaderElection implements ZabRole {
 
   private final Zab zab;
 
-  /// The candidate that wins among equally recent ones, for a leadership transfer. The former
-  /// leader announces this preference, and then the candidate announces it too.
+  /// The target of a leadership transfer, which wins the election among candidates with equally
+  /// recent histories. The former leader announces this preference, and then the target announces
+  /// it too.
   private @Nullable ReplicaId preferred;
 
   /// The latest notifications of the other voters that are in the election, in the current round.

@@ -22,7 +22,8 @@ final class LearnerHandler {
     SYNCHRONIZING("synchronizing"),
     /// The member has sent ACK-LD.
     BROADCASTING("broadcasting"),
-    /// The member lacks entries that the leader's window no longer holds. Its replica fetches them.
+    /// The state of a member that lacks entries which the leader no longer holds in memory. The
+    /// member's replica fetches them by catching up.
     BEHIND("behind");
 
     final String word;

@@ -291,10 +291,11 @@ public final class Zab implements Consensus {
     }
   }
 
-  /// Replaces the history up to a decided point. Both epochs are raised to the point's epoch,
-  /// because an entry comes after the whole initial history of its epoch. Later entries stay only
-  /// if the history holds the point itself. Otherwise they belong to another history and are
-  /// undecided.
+  /// Handles a catch-up of the replica, which replaces the history up to the decided entry at
+  /// `point`. Both acceptedEpoch and currentEpoch are raised to that entry's epoch, because an
+  /// entry comes after the whole initial history of its epoch. Later entries stay only if the
+  /// history already holds that entry. Otherwise they have diverged from the decided history and
+  /// are undecided.
   ///
   /// A leader whose epoch a quorum has accepted holds everything that older epochs have decided
   /// (Z9). So if this leader lacks a decided entry, a later epoch has decided it. If the leader's

@@ -312,8 +312,9 @@ final class ZabFollower implements ZabRole {
     leavesAt = silentAt;
   }
 
-  /// Handles a withdrawn suspicion. That the leader answers again does not prove that it still
-  /// leads, so the original timeout applies again and is not restarted.
+  /// Handles the withdrawal of the suspicion that the leader has failed. An answer from the
+  /// leader's node does not prove that it still leads, so the original timeout applies again and is
+  /// not restarted.
   void onLinkRestored(ReplicaId peer) {
     if (peer.equals(leader)) {
       leavesAt = silentAt;

@@ -31,8 +31,8 @@ final class CallChannel {
   /// The size that is counted for a piece or a queued message, in addition to its bytes.
   private static final int OVERHEAD_BYTES = 64;
 
-  /// The ticks without progress after which pieces are sent again. An acknowledgement may wait for
-  /// one tick of the other end.
+  /// The number of ticks without a new acknowledgement after which unacknowledged data are
+  /// retransmitted. It allows for the other end delaying an acknowledgement by one of its ticks.
   private static final int TICKS_TO_REPEAT = 2;
 
   /// A part of a message that is queued for sending.
@@ -140,7 +140,8 @@ final class CallChannel {
       send(new Segment.Ack());
       return;
     }
-    // Only a part of the window is sent again, because the link may be slow rather than lossy.
+    // Only a part of the unacknowledged data is retransmitted, because the link may be slow rather
+    // than lossy.
     long left = WINDOW_BYTES / 4;
     for (var pieces = unacknowledged.iterator(); pieces.hasNext() && left > 0; ) {
       var piece = pieces.next();

@@ -36,7 +36,7 @@ public final class Backlogs {
     long receivedBytes;
     long busyUntil = Long.MIN_VALUE;
 
-    /// Nothing that was sent before this time is still under way.
+    /// The time before which everything that was sent on the link has either arrived or been lost.
     long settledAt;
 
     /// Whether a probe has returned since this node's own data last made the link busy.

@@ -56,8 +56,8 @@ public final class Distances implements Proximity {
   /// The nodes in the row of round-trip times that this node sent last.
   private Set<Long> reported = new TreeSet<>();
 
-  /// The last time at which this node's row had a round trip for every node, or else the time of
-  /// its first measurement.
+  /// The last time at which this node had measured a round trip to every other node. If that has
+  /// never been so, it is the time of the first measurement.
   private long completeAt = Long.MIN_VALUE;
 
   /// The longest round trip in the table.
@@ -248,9 +248,10 @@ public final class Distances implements Proximity {
     return hasRival(node, era, best -> isMuchFarther(toQuorum(node, era), best));
   }
 
-  /// Whether a voter is nearly as close to a quorum as the best one: within half of the tolerance
-  /// beyond which it would be [remote][#isRemote]. With that margin, a small change of the round
-  /// trips does not take its leaderships away again.
+  /// Whether a voter's round trip to a quorum is nearly as short as the best voter's: it may be
+  /// longer by half of the tolerance beyond which the voter would count as [remote][#isRemote]. The
+  /// margin ensures that a small change of the round trips does not move the leaders away from that
+  /// voter again.
   public boolean isCentral(long node, Era era) {
     return !hasRival(node, era, best -> toQuorum(node, era) > best + tolerance(best) / 2);
   }

@@ -128,9 +128,10 @@ public final class Lags {
             .orElse(0);
   }
 
-  /// The lag of a voter's acknowledgement to a leader. Both nodes measure their link, and the worse
-  /// result counts. A node that gets the CPU only now and then would miss its own lag, because it
-  /// sends its pings while it runs, and so gets the answers at once.
+  /// Returns the extra delay, beyond what the distance explains, with which a voter's
+  /// acknowledgement reaches a leader. Both nodes measure their link, and the worse result counts.
+  /// That is needed because a node that gets the CPU only now and then would not notice its own
+  /// delay: it sends its pings while it runs, and so gets the answers at once.
   private long toAcknowledgement(long leader, long voter) {
     if (leader == voter) {
       return 0;

@@ -183,7 +183,8 @@ public final class SickNodes {
     return Setbacks.pauseAfter(times, FIRST_PAUSE_NANOS, LAST_PAUSE_NANOS);
   }
 
-  /// A node's lag to a majority; 0 while no node has a notable delay.
+  /// Returns the extra delay with which a node, as a leader, would reach a majority; see [Lags]. It
+  /// is 0 while no node has a notable delay.
   public long lagNanos(long node) {
     var patient = patients.get(node);
     return patient == null ? 0 : patient.lagNanos;
@@ -239,8 +240,9 @@ public final class SickNodes {
     return moves > 0 && now - movedAt < pauseAfter(moves);
   }
 
-  /// A warning for each sick node. Only the slow node itself adds its lag, so that the other nodes'
-  /// warnings about it are equal, and can share a line.
+  /// Returns a warning for each node that is too slow or too badly connected to lead. Only the slow
+  /// node itself includes its lag in the text, so that the other nodes' warnings about it are
+  /// identical and can be shown as one line.
   public List<String> warnings() {
     var lines = new ArrayList<String>();
     patients.forEach((node, patient) -> {

@@ -18,9 +18,10 @@ public final class FoundingGuard {
   /// after a restart.
   public static final String FILE = "contested";
 
-  /// How long after its founding a cluster of several nodes can be contested by a hello from
-  /// another cluster. The founders of such a cluster do not wait for hellos before they begin. But
-  /// if another cluster was running at that moment, its nodes connect within this time.
+  /// How long after a cluster of several nodes was founded a hello from another cluster can still
+  /// reveal the founding as a mistake. The founders of such a cluster do not wait for hellos before
+  /// they begin. But if another cluster was running at that moment, its nodes connect within this
+  /// time.
   private static final long CONTESTABLE_NANOS = 5_000_000_000L;
 
   private static final String END_OLD_CLUSTER =
@@ -53,7 +54,8 @@ public final class FoundingGuard {
     this.log = log;
   }
 
-  /// Reads whether the founding was contested before the last restart.
+  /// Reads the marker file that records whether, before the last restart, another cluster was found
+  /// to expect a member at this founder's address.
   public void open() {
     if (disk.list("").contains(FILE)) {
       disown(contested("another cluster expects a member at this address"));
@@ -97,9 +99,9 @@ public final class FoundingGuard {
       peers.onHello(hello.from(), hello.peerUrls());
       return true;
     }
-    // Only a founder of an empty cluster is guarded, and only against senders that its flags do not
-    // name. A restored node is not guarded, because it has data, and may meet the cluster that it
-    // is to replace. A sender that the flags name needs no guard, because whichever node is at that
+    // This check applies only to a founder of an empty cluster, and only to senders that its flags
+    // do not name. A restored node is exempt, because it has data and may meet the cluster that it
+    // is to replace. A sender that the flags name needs no check, because whichever node is at that
     // address answers this node's own hello, even if a new founder has taken the address over.
     if (!node.isFounder() || node.era().origin() != 0 || peers.isConfigured(hello.peerUrls())) {
       return false;
@@ -135,9 +137,9 @@ public final class FoundingGuard {
     return true;
   }
 
-  /// Whether a hello contests the cluster that this node has just founded. A cluster that was
-  /// founded before the last restart may have served for a long time, so no hello from another
-  /// cluster can contest it.
+  /// Whether a hello shows that this node has just founded a cluster at an address where another
+  /// running cluster expects a member. A cluster that was founded before the last restart may have
+  /// served for a long time, so no hello from another cluster calls it into question.
   private boolean contests(Hello hello) {
     boolean isNew =
         foundedAt != null && (isAlone() || clock.getAsLong() - foundedAt < CONTESTABLE_NANOS);

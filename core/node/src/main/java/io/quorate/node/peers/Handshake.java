@@ -229,7 +229,8 @@ public final class Handshake {
       objection = objectionToIds(hello);
     }
     if (objection == null) {
-      // checked before the settings, which a wiped node has lost too
+      // The sender's data directory is checked before its settings, because a node whose disk was
+      // wiped has lost its settings too.
       objection = objectionToData(hello);
     }
     if (objection == null) {
@@ -327,9 +328,10 @@ public final class Handshake {
   }
 
   /// Returns the id of the data directory that belongs to the sender's node id, if the sender
-  /// presents a different one; otherwise null. A founder also relies on the disk id that the sender
-  /// had when they first met. A node that joined later trusts only the directory of nodes, because
-  /// it may have first met a founder after that founder's disk was wiped.
+  /// presents a different one; otherwise null. If this node is a founder, it also compares with the
+  /// disk id that the sender had when the two first met. If it joined later, it trusts only the
+  /// replicated directory of nodes, because it may have first met a founder after that founder's
+  /// disk was wiped.
   private @Nullable DiskId otherDisk(Hello hello) {
     var bound = peers.boundDisk(hello.from());
     if (bound != null && !bound.equals(hello.disk())) {
@@ -380,7 +382,7 @@ public final class Handshake {
         }
       }
     } catch (OldPeerException e) {
-      // recorded so that this node's status shows the outdated peer
+      // The error is recorded as a refusal, so that this node's status shows the outdated peer.
       admission.onRefusal(from, e.getMessage());
       logOnce("refused a peer: " + e.getMessage());
     } catch (MalformedException e) {

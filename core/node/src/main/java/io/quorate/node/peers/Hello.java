@@ -33,9 +33,9 @@ public record Hello(
     List<StartHistory.Start> starts,
     boolean replaces,
     Situation situation) {
-  /// The highest kind of group message in version 0.8.0. A node of that version sends another node
-  /// only kinds up to the number in that node's hello. Kinds that were added later depend on a
-  /// feature level instead.
+  /// The highest type number of a group message in version 0.8.0, which each hello announces. A
+  /// node of that version sends another node only the message types up to the number in that node's
+  /// hello. Types that were added later depend on a feature level instead.
   private static final int KINDS = 37;
 
   /// The sender's view of the members.

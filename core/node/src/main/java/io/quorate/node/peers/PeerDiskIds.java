@@ -251,9 +251,9 @@ public final class PeerDiskIds {
     journal().release(NODE_GROUP, writeCheckpoint());
   }
 
-  /// Journals all disk ids and starts again, in the middle of a journal segment. [#onDurable] then
-  /// releases the older segments. After a start of the node, they would otherwise be kept until the
-  /// next segment begins.
+  /// Writes a checkpoint of all disk ids and node starts in the middle of a journal segment, after
+  /// which [#onDurable] releases the older segments. Without it, a node that has just started would
+  /// keep those segments until the next segment begins.
   public void checkpointNow() {
     unreleasedFrame = writeCheckpoint();
   }

@@ -34,9 +34,9 @@ public final class PeerTransport implements Network.Listener {
   /// The layer of the segments of calls between nodes. They travel in [PeerDiskIds#NODE_GROUP].
   public static final int CALL_LAYER = 4;
 
-  /// A frame that has reached this size is sent at once, even in the middle of a turn of the node
-  /// loop. The receiver handles only whole frames. So if one frame held all the data that may be in
-  /// flight, a narrow link would be idle until that frame is acknowledged.
+  /// The size at which a frame is sent at once, even in the middle of a turn of the node loop. The
+  /// receiver handles only whole frames. So if one frame held all the data that may be in flight, a
+  /// link with little bandwidth would be idle until that frame is acknowledged.
   static final int FULL_FRAME_BYTES = 256 << 10;
 
   private static final int HEADER_BYTES = 4;

@@ -48,8 +48,9 @@ public final class Barriers {
     final List<Read> reads;
 
     /// The number of the barrier's first request for a read index. An answer to that request or any
-    /// later one is valid, because all the barrier's reads began before it was sent. Without this
-    /// rule a distant leader could never answer in time.
+    /// later one is valid, because all the barrier's reads began before that request was sent. If
+    /// only the latest request counted, the answers of a distant leader could always arrive too
+    /// late.
     long firstNumber;
 
     long overdueAt;

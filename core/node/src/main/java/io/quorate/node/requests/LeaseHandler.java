@@ -13,7 +13,8 @@ public interface LeaseHandler {
   /// @param answer takes the answer, in the node's loop; null if this node is not the lessor
   void onRequest(boolean renew, long lease, Bytes authority, Consumer<@Nullable LeaseState> answer);
 
-  /// Whether this node is the lessor, and a short lease has used more than half of its TTL.
+  /// Whether this node is the lessor, which tracks the expiry of leases, and a lease with a short
+  /// TTL has used more than half of that TTL.
   default boolean hasLeaseRunningOut() {
     return false;
   }

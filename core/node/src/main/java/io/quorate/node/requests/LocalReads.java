@@ -21,8 +21,9 @@ public final class LocalReads {
   /// then stop, so that the group can sleep.
   private static final long RENEWING_NANOS = 10_000_000_000L;
 
-  /// How often barriers are renewed within one apply delay. With the suggested delay, a barrier
-  /// takes four of these intervals, so the next one completes in time.
+  /// How many times the read barrier is renewed within one apply delay. With the suggested apply
+  /// delay, a barrier takes four of these renewal intervals to complete, so the next barrier
+  /// completes before the previous one expires.
   private static final int RENEWALS_PER_DELAY = 6;
 
   /// The minimum interval between two renewals of the barrier. It keeps a very short apply delay
@@ -91,9 +92,9 @@ public final class LocalReads {
     return current != null && current.until(arrival) < validNanos();
   }
 
-  /// For how long the latest barrier is valid. It uses the delay of the era of the next entry to
-  /// apply, not of the replica's present era, because the replica may already have entered a later
-  /// era with a longer delay.
+  /// Returns how long the latest read barrier stays valid for local reads. The result is based on
+  /// the apply delay of the era to which the next entry to apply belongs. The replica's present era
+  /// is not used, because it may already be a later one with a longer delay.
   public long validNanos() {
     var replica = reads.replica();
     return !replica.hasBegun() || replica.isWithheld()

@@ -133,8 +133,8 @@ final class ReadRoute implements Barriers.Route {
     onAnswer(self, answer(number));
   }
 
-  /// Returns this replica's answer to a poll for its term. If the replica cannot give an answer
-  /// that may count, the answer has the era 0.
+  /// Returns this replica's answer when a reading node asks for its term. If the replica takes no
+  /// part in its era at present, the answer has the era number 0, so that it is not counted.
   GroupMessage.Term answer(long number) {
     var replica = group.replica();
     var standing = replica.standing();

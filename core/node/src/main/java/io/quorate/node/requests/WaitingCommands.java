@@ -15,8 +15,9 @@ import java.util.List;
 ///
 /// @param <R> the result of a command
 final class WaitingCommands<R> {
-  /// Commands that fill at most this many batches need no backlog. Those batches are sent in one
-  /// turn of the node loop, so the order of their commands delays no caller.
+  /// The number of batches that the waiting commands may fill before the callers have to take
+  /// turns. That many batches are sent in one turn of the node loop, so the order of their commands
+  /// delays no caller.
   private static final int FEW_BATCHES = 4;
 
   /// A waiting command. It is not a record, because equal commands of one caller must be different

@@ -30,7 +30,7 @@ public final class Applier<R> {
   private final class InProgress {
     final Payload.@Nullable Batch batch;
 
-    /// Whether callers of this replica wait for the results.
+    /// Whether callers on this replica wait for the results of the batch's commands.
     final boolean isOwn;
 
     final List<Bytes> commands;

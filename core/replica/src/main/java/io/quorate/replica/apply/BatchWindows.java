@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// against the cluster's own retries. Retries of a client are guarded by the session in its
 /// commands.
 final class BatchWindows {
-  /// A batch takes effect only if its number is less than this far behind the newest one of its
-  /// origin.
+  /// The number of recent batch numbers that are remembered for each proposing replica. A batch
+  /// takes effect only if its number is less than this far behind that replica's newest one.
   static final int SIZE = 4096;
 
   private static final class Window {
@@ -44,7 +44,8 @@ final class BatchWindows {
   /// The batch that takes effect with an entry; null if there is none.
   ///
   /// @param era the era of the entry. A batch whose origin is not a member of that era has no
-  ///   effect, because it may have taken effect before the origin's window was dropped
+  ///   effect, because it may have taken effect before the record of that origin's batches was
+  ///   dropped
   Payload.@Nullable Batch effectOf(Entry entry, Era era) {
     return entry.payload() instanceof Payload.Batch batch
             && admits(batch.id())

@@ -14,12 +14,14 @@ final class AnswerSize {
   private static final int FIRST_BYTES = 64 << 10;
   private static final int GROWTH = 4;
 
-  /// The number of pieces in flight grows with the distance of the source: it is one, plus the
-  /// round-trip time divided by this interval.
+  /// The round-trip time that adds one more concurrent request for a piece of a state image. The
+  /// number of pieces in flight is one, plus the round-trip time to the sending replica divided by
+  /// this interval.
   private static final long NANOS_PER_PIECE = 10_000_000;
 
-  /// The window from a near source is split into several pieces only if each piece then has at
-  /// least this size.
+  /// The minimum size of a piece of a state image when the round trip to the sending replica is
+  /// short. The bytes that may be in flight are then split over several concurrent requests only if
+  /// each request gets at least this many.
   private static final int NEAR_PIECE_BYTES = 1 << 20;
 
   /// A request in flight: the time at which it was sent, and the total number of bytes that had
@@ -44,13 +46,13 @@ final class AnswerSize {
     return new Request(now, receivedBytes);
   }
 
-  /// Returns how many pieces of an image to request at a time. The answers on a link with little
-  /// bandwidth are as slow as those of a distant source, but such a link gets only one piece,
-  /// because its window is small.
+  /// Returns how many pieces of a state image to request at a time. A longer round trip leads to
+  /// more pieces. A link with little bandwidth also answers slowly, but gets only one piece,
+  /// because few bytes may be in flight on it.
   ///
   /// @param most the maximum number of pieces that the source allows
-  /// @param imageBytes the size of the image, as offered. An image that fits into the window is
-  ///   split only if the source is distant
+  /// @param imageBytes the size of the image, as offered. An image that may be in flight as a whole
+  ///   is split only if the round trip is long
   int pieces(int most, long imageBytes) {
     int overlapping = imageBytes > window ? window / NEAR_PIECE_BYTES : 1;
     return Math.clamp(overlapping, piecesForDistance(most), most);
@@ -60,7 +62,8 @@ final class AnswerSize {
     return Math.clamp(Math.min(1 + fastestNanos / NANOS_PER_PIECE, window / FIRST_BYTES), 1, most);
   }
 
-  /// Returns the size of each piece if the window is split into `pieces` pieces.
+  /// Returns the size of each piece of a state image if the bytes that may be in flight are split
+  /// into `pieces` pieces.
   int pieceBytes(int pieces) {
     return Math.min(window / pieces, ReplicaMessage.MAX_PIECE_BYTES);
   }
@@ -71,8 +74,8 @@ final class AnswerSize {
     return Math.min(window, ReplicaMessage.MAX_ANSWER_BYTES);
   }
 
-  /// Adjusts the window after an answer. The rate of the link is estimated from all answers that
-  /// have arrived since this one was requested.
+  /// Adjusts the number of bytes that may be in flight, after an answer has arrived. The rate of
+  /// the link is estimated from all answers that have arrived since this one was requested.
   void onAnswer(Request asked, long now, long answerBytes) {
     receivedBytes += answerBytes;
     long tookNanos = Math.max(1, now - asked.at);

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 /// lacks would first add to its full disk.
 public final class CatchUp implements ImageLimits.Receiver {
 
-  /// The number of times that a request is repeated to a member that has answered before, until
+  /// How many times a request is repeated to a member that has already answered once, before
   /// another member is asked. The number is high, because the present source keeps the entries that
   /// this replica needs, and another member may lack them. The replica would then need a new image,
   /// which may have gigabytes.
@@ -42,9 +42,10 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// The longest pause after a failed transfer of an image, as a number of timeouts.
   private static final int MAX_PAUSE_TIMEOUTS = 64;
 
-  /// A group counts as shrunk if it is smaller than the replica's state by more than an eighth, and
-  /// by more than the minimum size below. The margin is needed because equal states differ a little
-  /// in their estimated size.
+  /// The divisor for the margin by which the group's state must be smaller than this replica's
+  /// state to count as having shrunk. The difference must exceed an eighth, and also
+  /// [#MIN_SHRUNK_BYTES]. The margin is needed because equal states differ a little in their
+  /// estimated size.
   private static final int SHRUNK_PART = 8;
 
   private static final long MIN_SHRUNK_BYTES = 64 << 10;
@@ -65,10 +66,10 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// The index to catch up to. Some other replica has reported the entries up to it as decided.
   private long target;
 
-  /// The index to catch up to after this replica has stopped following because of a full disk, and
-  /// the group's state has become smaller than its own. Unlike the entry at [#target], this entry
-  /// may not exist, because the replica's state may be larger only because its own clean-up after a
-  /// compaction is late.
+  /// The index to catch up to when this replica has stopped following because of a full disk, and
+  /// the group's state has since become smaller than its own. Unlike [#target], this index is a
+  /// guess, and its entry may not exist: the replica's state may be larger only because its own
+  /// clean-up after a compaction is late.
   private long guessedTarget;
 
   /// The lowest index of an image that this replica accepts. The offer of an older image is
@@ -296,8 +297,8 @@ public final class CatchUp implements ImageLimits.Receiver {
       repeat();
     } else {
       if (failedImages == 0) {
-        // This cause is recorded only if no image has failed, because the cause of a failed image
-        // is more informative.
+        // The source's silence is recorded as the cause only if no image transfer has failed,
+        // because the cause of a failed transfer is more informative.
         onFailure(
             "PEER sends neither the missing entries nor a snapshot: see the status of that node");
       }
@@ -580,7 +581,8 @@ public final class CatchUp implements ImageLimits.Receiver {
     }
   }
 
-  /// Stores the next piece if it has arrived, and otherwise waits for it.
+  /// Stores the next piece of the image being downloaded if that piece has arrived, and otherwise
+  /// waits for it.
   private void awaitPiece(Download download) {
     download.step = Step.PIECE;
     var piece = download.early.remove(download.nextPiece);

@@ -34,8 +34,9 @@ public final class CatchUpSource implements ImageLimits.Sender {
   /// even if no replica is waiting.
   private static final long CROWDED_TIMEOUT_NANOS = 1_000_000_000L;
 
-  /// After this many damaged images, no further one is offered. The second image does not use the
-  /// storage engine's own files, so it is intact unless the damage is in the live data themselves.
+  /// The number of damaged state images after which this replica offers no further one. The second
+  /// attempt does not use the storage engine's own files, so its image is intact unless the live
+  /// data themselves are damaged.
   private static final int MAX_DAMAGED_IMAGES = 2;
 
   private static final class OpenImage {
@@ -64,7 +65,8 @@ public final class CatchUpSource implements ImageLimits.Sender {
 
     int maxBytes;
 
-    /// The pieces from [#asked] on that were sent, and may have to be sent again.
+    /// The pieces of the image, from number [#asked] on, that were sent and may have to be sent
+    /// again.
     final ArrayDeque<ReplicaMessage.Piece> sent = new ArrayDeque<>();
 
     private boolean isReading;

@@ -30,7 +30,7 @@ public final class ImageLimits {
     /// Returns the number of images that this replica is taking or sending.
     int openImages();
 
-    /// Closes the images that their readers seem to have given up.
+    /// Closes the open images that the receiving replicas seem to have abandoned.
     void closeIdleImages();
   }
 
@@ -143,11 +143,12 @@ public final class ImageLimits {
   boolean fits(
       Receiver receiver, int group, Present present, long bytes, Progress progress, long now) {
     long storedBytes = progress.storedBytes;
-    // An image may be larger than its sender says, so it always needs some room.
+    // An image may be larger than its sender says, so at least one further byte is always expected.
     expected.put(receiver, Math.max(1, bytes - storedBytes) + progress.bufferedBytes);
     boolean hasRoom = expectedBytes() <= roomFor(Math.max(bytes, storedBytes), present);
-    // A piece often takes less disk space than its length. So the piece need only fit into the free
-    // space, and may use the margin that the room for images leaves.
+    // A piece of an image often takes less disk space than its length. So the piece is checked only
+    // against the disk's total free space, not against the smaller space that is allowed for whole
+    // images.
     boolean fits = hasRoom && progress.bufferedBytes + progress.pieceBytes <= space.freeBytes();
     if (fits) {
       shortages.remove(group);
@@ -157,8 +158,8 @@ public final class ImageLimits {
     return fits;
   }
 
-  /// The largest piece to ask for. On a nearly full disk, a large piece would not [fit][#fits] even
-  /// if its image does.
+  /// Returns the maximum size of an image piece to request. The size is limited because on a nearly
+  /// full disk, a large piece would not [fit][#fits] even if the whole image does.
   int maxPieceBytes() {
     return Math.clamp(space.freeBytes() / PIECES_IN_FREE_SPACE, 1, Integer.MAX_VALUE);
   }
@@ -170,17 +171,17 @@ public final class ImageLimits {
     space.measure();
   }
 
-  /// The estimated space for an image that did not fit. The image may be larger than its sender
-  /// says.
+  /// Estimates the disk space needed by an image that did not fit. The estimate allows for an image
+  /// that is larger than its sender says.
   static long neededBytes(long bytes, Progress progress) {
     long stored = progress.storedBytes;
     return Math.max(bytes, stored + Math.max(stored, progress.pieceBytes));
   }
 
-  /// The space that arriving images may take, if one of them has this size. The image of a new
-  /// replica must stay well clear of the disk's reserve. An image may use the reserve if it is no
-  /// larger than the state that it replaces. It may also do so if its replica still follows the log
-  /// on a full disk, because the group needs that replica.
+  /// Returns the disk space that all arriving images together may take, given that one of them has
+  /// the size `bytes`. The image of a new replica must stay well clear of the disk's reserve. An
+  /// image may use the reserve if it is no larger than the state that it replaces. It may also do
+  /// so if its replica still follows the log on a full disk, because the group needs that replica.
   private long roomFor(long bytes, Present present) {
     if (present.bytes < 0) {
       return space.roomBytes();

@@ -25,7 +25,8 @@ public final class EraAnnouncer {
 
     Status status();
 
-    /// Whether the start of the era is durable, and the replica is not withheld.
+    /// Whether the replica may announce its era: the era's start is durable in the journal, and the
+    /// node does not keep the replica from taking part in its group.
     boolean mayAnnounce();
   }
 

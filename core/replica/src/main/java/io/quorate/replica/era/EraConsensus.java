@@ -92,7 +92,7 @@ public final class EraConsensus {
   private @Nullable Point caughtUp;
   private boolean isImpaired;
 
-  /// The nodes that the machine knows to be silent.
+  /// The nodes whose hosts have been reported to the consensus machine as silent.
   private SortedSet<Long> silent = Collections.emptySortedSet();
 
   /// Creates the holder for an era that the replica has not entered yet.

@@ -42,7 +42,7 @@ public final class CatchUpReaders {
   private final LongSupplier clock;
   private final Map<ReplicaId, Reader> readers = new TreeMap<>();
 
-  /// Whether the journal has kept segments for a reader.
+  /// Whether the journal has kept old segments for a replica that is catching up.
   private boolean isKeeping;
 
   public CatchUpReaders(EntryIndex index, Journal journal, LongSupplier clock) {
@@ -71,8 +71,8 @@ public final class CatchUpReaders {
   public void onImage(ReplicaId replica, long applied) {
     var reader = new Reader();
     reader.next = applied + 1;
-    // The replica starts with an allowance of journal bytes, because the first pieces of its image
-    // may take time.
+    // The limit on what the journal keeps for the replica starts above zero, because the first
+    // pieces of its image, which raise the limit, may take time.
     reader.maxBytes = journal.bytesFrom(journal.recentStart());
     reader.lastRequest = clock.getAsLong();
     readers.put(replica, reader);

@@ -51,8 +51,9 @@ public final class JournalHistory {
     this.protocols = protocols;
   }
 
-  /// The history of a replica that a later era has added. Its empty state gets a directory of its
-  /// own, because data of an earlier replica may still be on the node.
+  /// Returns the initial history of a replica that is added to the group by an era after the first.
+  /// Its empty state gets a directory of its own, because data of an earlier replica may still be
+  /// on the node.
   public static JournalHistory ofJoining(Function<String, Protocol> protocols, long addedIn) {
     var history = new JournalHistory(protocols);
     history.directory = "0-" + addedIn;
@@ -200,7 +201,8 @@ public final class JournalHistory {
     return max(decided, state.applied().index() + (state.appliedCommands() > 0 ? 1 : 0));
   }
 
-  /// Checks that the journal continues a stored state.
+  /// Checks that the journal holds the entries that follow a state machine's stored state, without
+  /// a gap.
   ///
   /// @param preceding see [io.quorate.journal.Journal.Check]
   /// @throws DamageException if the journal or the state is missing, or is an older copy

@@ -54,7 +54,8 @@ public final class ReplicaLog {
   /// Whether the journal may still keep segments from before the newest checkpoint for this group.
   private boolean keepsOlder;
 
-  /// Whether the journal holds the group: it has begun, and is not deleted.
+  /// Whether the journal has a live record of the group, which means that the group has begun on
+  /// this node and is not deleted.
   private boolean isHeld;
 
   /// Creates the replica's log from what a start has found in the journal.
@@ -263,8 +264,9 @@ public final class ReplicaLog {
     return true;
   }
 
-  /// Releases all frames that are not recent. If the state machine has not made their entries
-  /// durable yet, it is flushed first.
+  /// Releases all journal frames except the recent ones, which are kept for lagging replicas. If
+  /// the state machine has not yet made the entries of those older frames durable, it is flushed
+  /// first.
   public void trimOrFlush() {
     trim();
     if (!isFlushing && index.oldestFrame() < journal.recentStart()) {

@@ -92,8 +92,9 @@ public sealed interface ReplicaMessage {
   /// The largest answer to a [Pull].
   int MAX_ANSWER_BYTES = 1 << 20;
 
-  /// The largest piece that a replica asks for. Pieces are large, because few are in flight at a
-  /// time on a local network, and between busy nodes each round trip waits for several threads.
+  /// The maximum size of a piece of a state image that a replica asks for. Pieces are large,
+  /// because few are in flight at a time on a local network, and between busy nodes each round trip
+  /// waits for several threads.
   int MAX_PIECE_BYTES = 4 << 20;
 
   /// The most pieces of an image that are under way at a time. A node transfers up to two images,

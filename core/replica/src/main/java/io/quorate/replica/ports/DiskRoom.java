@@ -25,7 +25,8 @@ public interface DiskRoom {
     /// to go on until the last byte.
     MARKERS(4),
 
-    /// The space that copies must leave free for the journal and for the flushes of the engine.
+    /// The reserve space that rewrites must leave free while they copy data, for the journal and
+    /// for the flushes of the storage engine.
     FLUSHES(8);
 
     private final int divisor;
@@ -103,7 +104,8 @@ public interface DiskRoom {
     return reserveBytes() + reserveBytes() / 2 - freeBytes();
   }
 
-  /// The space that a rewrite may take for its copy, if it frees more space when it is complete.
+  /// Returns the disk space that a rewrite may take for its temporary copy of the data, provided
+  /// that the finished rewrite frees more space than it took.
   default long rewritableBytes() {
     return freeBytes() - grantOf(Purpose.FLUSHES);
   }

@@ -8,7 +8,8 @@ import java.util.TreeMap;
 /// Measures the free space on a node's disk, sets the size of its reserve, and tracks what each
 /// group has taken from the grants of that reserve.
 public final class DiskSpace implements DiskRoom {
-  /// The reserve for rewrites is the size of the disk divided by this number, up to a maximum.
+  /// The divisor that gives the disk space reserved for rewriting files: the size of the disk
+  /// divided by this number, up to a maximum.
   private static final int REWRITE_PART = 10;
 
   private static final long MAX_REWRITE_BYTES = 1 << 30;

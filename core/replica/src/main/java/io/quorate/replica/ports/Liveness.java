@@ -9,8 +9,9 @@ public interface Liveness {
   /// Whether a node has been silent for an election timeout. It may have ended, hang or be cut off.
   boolean isDown(long node);
 
-  /// The nodes whose hosts have stopped acknowledging TCP data while they led a group, and have
-  /// sent nothing since. This is known long before [#isDown]. The returned set is immutable.
+  /// Returns the nodes whose hosts stopped acknowledging TCP data while they led a group, and have
+  /// sent nothing since. Such a silence is detected long before [#isDown] becomes true. The
+  /// returned set is immutable.
   SortedSet<Long> silentNodes();
 
   /// Whether a link to a node is open, and the node is not down.

@@ -4,7 +4,8 @@ import io.quorate.consensus.Era;
 
 /// Answers a replica's questions that depend on the round trips between the nodes.
 public interface Proximity {
-  /// Whether no other voter of an era is up and much nearer to this node than the given one.
+  /// Whether `node` is among the era's voters that are nearest to this node, which means that no
+  /// other voter is up and has a much shorter round trip.
   boolean isAmongNearest(long node, Era era);
 
   /// Whether the voter on a node would save time by [counting][OriginCounting] the acknowledgements

@@ -32,8 +32,8 @@ public final class PrefixScan {
   private final Bytes escapedPrefix;
   private final PrefixTally tally;
 
-  /// The index entry at which the next step of the scan begins. In a tree, it omits the head, the
-  /// prefix that precedes a znode's path.
+  /// The index entry at which the next step of the scan begins. In a tree of znodes, it omits the
+  /// key prefix that precedes a znode's path.
   private Bytes position;
 
   /// Creates a scan of the keys that begin with `prefix`.
@@ -90,8 +90,8 @@ public final class PrefixScan {
     return tally.finish();
   }
 
-  /// Returns the smallest of the cursors' current entries, without its head prefix; null if all
-  /// cursors are at their end.
+  /// Returns the smallest of the cursors' current index entries, without the key prefix that
+  /// precedes a znode's path, or null if all cursors are at their end.
   private @Nullable Bytes first(List<Cursor> cursors) {
     Bytes first = null;
     for (int i = 0; i < heads.size(); i++) {

@@ -34,15 +34,15 @@ final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
 
-  /// The batch size never shrinks below this many short reads.
+  /// The minimum size to which a batch of short reads, which share one snapshot, may shrink.
   private static final int MIN_BATCH = 4;
 
   /// The limit for the total size of a batch's answers. Once it is reached, the remaining reads
   /// wait for the next snapshot.
   private static final long MAX_BATCH_BYTES = 1 << 20;
 
-  /// The work that a read may do in the lane for pages, which follows the lane for short reads, as
-  /// a multiple of the work of a short read.
+  /// The limit on the work of a read at its second attempt, on the thread for pages, as a multiple
+  /// of the limit for a short read.
   private static final int PAGE_FACTOR = 4;
 
   /// A read that waits for a worker.
@@ -75,7 +75,7 @@ final class SnapshotReads {
   /// @param handOver passes the result to the caller, and runs on the loop
   private record Answer(long bytes, Runnable handOver) {}
 
-  /// The result of one attempt to run a read in a lane.
+  /// The result of one attempt to run a read in a [Lane], within that lane's limit on work.
   ///
   /// @param price the cost of the read, for fair queueing. A read that takes the work of a whole
   ///   batch of short reads costs [#MAX_BATCH]
@@ -132,7 +132,8 @@ final class SnapshotReads {
         .whenFlushed(() -> background.add(new Read<>(work, then, () -> false, () -> {})));
   }
 
-  /// Runs a further step of a long read, exactly once. It sees only what is flushed.
+  /// Runs a further step of a long read, exactly once. The step sees only the changes that have
+  /// been flushed to the engine.
   <T> void continueInBackground(Function<StoreView, T> work, Consumer<T> then) {
     background.add(new Read<>(work, then, () -> false, () -> {}));
   }
@@ -152,9 +153,9 @@ final class SnapshotReads {
     /// reads that are left over become [#due], and a new read cannot overtake them.
     private int batchSize;
 
-    /// Whether the queue has not been empty since a batch ended early. While that is so, a batch
-    /// may do twice the usual work, because the worker idles until a busy node loop has taken the
-    /// answers.
+    /// Whether reads have been waiting ever since a batch of reads last ended early at its limit.
+    /// While that is so, a batch may do twice the usual work, because between batches the worker
+    /// idles until the busy node loop has taken the answers.
     private boolean isBehind;
 
     /// Creates a lane that is served by the given workers.

@@ -89,7 +89,7 @@ public record ClusterPlan(
             .toList());
   }
 
-  /// The nodes whose seats pass a test.
+  /// Returns the nodes whose [Seat], which is their role in the cluster, passes a test.
   public NavigableSet<Long> nodes(Predicate<Seat> test) {
     var nodes = new TreeSet<Long>();
     seats.forEach((node, seat) -> {
@@ -141,8 +141,8 @@ public record ClusterPlan(
     return group -> group == DEFAULT_GROUP || isPlaced(group) ? placement(group) : shared;
   }
 
-  /// Whether a group's zoning lets a node get a vote. `default` admits any node, because every node
-  /// has a replica of `default` anyway.
+  /// Whether the zones that a group names for its voters allow `node` to become a voter. `default`
+  /// admits any node, because every node has a replica of `default` anyway.
   public boolean admitsVoter(int group, Zoning zoning, long node) {
     return group == DEFAULT_GROUP || zoning.admitsVoterIn(topology.zoneOf(node));
   }
@@ -160,9 +160,9 @@ public record ClusterPlan(
     return voters.isEmpty() ? Placement.of(confirmed).voters() : voters;
   }
 
-  /// Returns a plan in which a group is placed if and only if it asks for its own number of
-  /// replicas. A newly placed group begins with its present voters, so no replica moves before the
-  /// placer has decided.
+  /// Returns a plan that lists the voters of exactly those groups that ask for their own number of
+  /// replicas. A newly listed group begins with its present voters, so no replica moves before the
+  /// placer has chosen the group's nodes.
   public ClusterPlan placing(GroupDirectory directory) {
     if (!hasBegun()
         || !(topology.isInUse() || directory.asksForPlacement() || !topology.drained().isEmpty())) {

@@ -289,7 +289,8 @@ public final class Directory implements Subject.Digested {
     put(plan.with(node, seat));
   }
 
-  /// Returns the seat of a node in the plan; null if the node is unknown or leaving.
+  /// Returns the [Seat] of a node, which is its role in the plan, or null if the node is unknown or
+  /// leaving.
   private @Nullable Seat staying(long node) {
     var seat = plan.seats().get(node);
     return seat == null || seat.isLeaving() ? null : seat;

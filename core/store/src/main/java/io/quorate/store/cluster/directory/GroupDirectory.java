@@ -83,11 +83,12 @@ public record GroupDirectory(
     return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.number());
   }
 
-  /// Resolves a group name in a user's call. For a user with a home group, the name `default` means
-  /// that home group.
+  /// Resolves a group name in a user's call. A user may have a [home group][User#home], in which
+  /// case the name `default` stands for that group.
   ///
   /// @param home as in [User#home]
-  /// @return the name of the group; empty if the name means a home that the user has lost
+  /// @return the name of the group; empty if the name stands for a home group that the user has
+  ///   lost
   public String resolve(String name, int home) {
     return meansHome(name, home) ? Objects.requireNonNullElse(nameOf(home), "") : name;
   }

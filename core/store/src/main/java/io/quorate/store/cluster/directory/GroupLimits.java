@@ -61,8 +61,9 @@ public record GroupLimits(
     return replicas == 0 && zoning.placesReplicas() ? USUAL_VOTERS : replicas;
   }
 
-  /// The limits that apply on a node, with defaults for those that are not set. A tree has a short
-  /// default retention, because its clients never compact and read no history.
+  /// Returns the limits that apply on a node, with defaults for those that are not set. A group
+  /// that holds a ZooKeeper tree has a short default retention, because its clients never compact
+  /// and read no history.
   public GroupLimits effective(boolean isTree, GroupLimits ofNode) {
     return (isTree ? or(OF_TREE) : this).or(ofNode);
   }

@@ -122,8 +122,8 @@ public final class Follower implements Subject.Digested {
     return null;
   }
 
-  /// Whether a part continues the group's history in order. Gaps are allowed only while etcd's
-  /// snapshot is copied.
+  /// Whether a batch of changes from etcd continues the group's history in order. Gaps are allowed
+  /// only while etcd's snapshot is being copied.
   private boolean continuesHistory(FeedPart part, List<LoadPart.KeyChange> missing) {
     boolean mayHaveGaps = state.phase() == Following.Phase.COPYING;
     var last = state.position();

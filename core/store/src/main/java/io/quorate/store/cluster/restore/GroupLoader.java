@@ -78,9 +78,10 @@ public final class GroupLoader {
     }
   }
 
-  /// Sets the restored revisions. The log of a machine gets no revision gap, because the machine's
-  /// copies must be able to resume at any revision. Instead, a copy notices a restore because the
-  /// cluster or the group is a different one.
+  /// Sets the revisions of the restored store. A group that is the log of a user's state machine
+  /// gets no revision gap, because the clients that run the machine must be able to resume at any
+  /// revision. Such a client notices a restore instead from the cluster or the group being a
+  /// different one.
   private void setRevisions(Meta.Revisions restored) {
     var storage = context.storage();
     var revisions =

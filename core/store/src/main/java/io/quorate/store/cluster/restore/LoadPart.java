@@ -86,7 +86,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
   /// @param markCompacted whether to compact up to the newest revision. This option never compacts
   ///   the log of a machine
   public record End(Meta.Revisions revisions, boolean markCompacted) {
-    /// Returns the end of a restore after which the group's revisions continue at the
+    /// Returns the final settings of a restore after which the group's revisions continue at the
     /// [RevisionFloor].
     ///
     /// @param found the revisions of the snapshot
@@ -95,14 +95,14 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return new End(found.continuedAt(RevisionFloor.above(highest, wallMillis)), false);
     }
 
-    /// The end of a restore with `--bump-revision`.
+    /// Returns the final settings of a restore with `--bump-revision`.
     ///
     /// @param found the revisions of the snapshot
     public static End bumped(Meta.Revisions found, long bump) {
       return new End(found.bumpedBy(bump, true), bump > 0);
     }
 
-    /// Adapts this end of a restore to a cluster's feature level. Below
+    /// Adapts these final settings of a restore to a cluster's feature level. Below
     /// [FeatureLevel#REVISION_FLOOR], a gap in the revisions is replaced by a compaction up to the
     /// end of the gap, or beyond.
     public End forLevel(long level) {

@@ -88,15 +88,15 @@ public final class Policy {
     return version;
   }
 
-  /// The version of the last change that concerns a group, or the users who have it as their home.
-  /// A tenant's change concerns only its own group.
+  /// Returns the policy version of the last change that concerns a group, or the users of the
+  /// [Tenant] in that group. A change within a tenant concerns only the tenant's own group.
   public long versionOf(int group) {
     var tenant = tenants.get(group);
     return Math.max(cluster.version, tenant == null ? 0 : tenant.version);
   }
 
-  /// Returns the tenant (the users and roles) whose home is the given group. The tenant is empty if
-  /// no user has that group as home.
+  /// Returns the [Tenant], that is, the users and roles, of the given group. The tenant is empty if
+  /// no user has that group as its [home][User#home].
   public Tenant tenant(int home) {
     return requireNonNullElseGet(tenants.get(home), Tenant::new);
   }
@@ -181,9 +181,9 @@ public final class Policy {
         .orElse(null);
   }
 
-  /// The home group of the tenant that a change concerns; [User#NO_HOME] if it concerns the
-  /// cluster. For an existing user or role, the stored record names the home. Only for a new name
-  /// does the group in the name decide, such as `shop` in `app@shop`.
+  /// Returns the group of the [Tenant] that a change concerns, or [User#NO_HOME] if the change
+  /// concerns the cluster. For an existing user or role, its stored record names that group. Only
+  /// for a new user or role is the group taken from the name, such as `shop` in `app@shop`.
   public int homeOf(PolicyChange change, CommandAuthorizer.Groups groups) {
     var ofUser = change.changedUser();
     var name = ofUser != null ? ofUser : change.changedRole();
@@ -420,8 +420,8 @@ public final class Policy {
     return user.home() > User.NO_HOME && user.home() != group ? Failure.SECOND_HOME : null;
   }
 
-  /// Makes a user the owner of a group, which becomes that user's home. An earlier owner loses the
-  /// group.
+  /// Makes a user the owner of a group, which becomes that user's [home][User#home]. An earlier
+  /// owner loses the group.
   ///
   /// @param name empty for no owner
   /// @return the failure; null if the change has taken effect
@@ -438,9 +438,10 @@ public final class Policy {
     return hasChanged || user != null ? changed() : null;
   }
 
-  /// Sets the home of each owner to [User#LOST_HOME] if `isLost` accepts that owner's home group.
+  /// Takes the groups that `isLost` accepts away from their owners, by setting each such owner's
+  /// [home][User#home] to [User#LOST_HOME].
   ///
-  /// @return whether a user has lost a home
+  /// @return whether any owner has lost a group
   private boolean loseHomes(IntPredicate isLost) {
     var losers =
         users.values().stream().filter(user -> user.isOwner() && isLost.test(user.home())).toList();
@@ -471,7 +472,8 @@ public final class Policy {
     }
   }
 
-  /// Removes the permissions, homes and tenants of groups that no longer exist.
+  /// Removes everything that refers to groups that no longer exist: permissions, ownerships, and
+  /// the users and roles of tenants.
   public void keepGroups(IntPredicate isGroup) {
     boolean hasChanged = loseHomes(isGroup.negate());
     for (int home : List.copyOf(tenants.keySet())) {
@@ -573,8 +575,8 @@ public final class Policy {
     return record == null ? 0 : OVERHEAD + codec.encode(record).length();
   }
 
-  /// Returns the tenant of a home group, and creates it if necessary. If `home` names no group,
-  /// returns the cluster's part of the policy.
+  /// Returns the [Tenant] of the group `home`, and creates it if necessary. If `home` names no
+  /// group, returns the cluster's part of the policy.
   private Tenant open(int home) {
     return home <= User.NO_HOME ? cluster : tenants.computeIfAbsent(home, _ -> new Tenant());
   }

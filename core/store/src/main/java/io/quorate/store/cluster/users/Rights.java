@@ -27,7 +27,7 @@ public final class Rights {
 
   private final Map<Integer, KeySet> writable;
 
-  /// Creates the rights of an administrator of the given home group.
+  /// Creates the rights of a tenant's administrator, who may do everything in the group `home`.
   Rights(int home) {
     this.isAdministrator = true;
     this.isRoot = false;
@@ -63,7 +63,8 @@ public final class Rights {
     return isRoot;
   }
 
-  /// Whether the user has, or had, a home.
+  /// Whether the user is confined to a tenant's group, the user's [home][User#home]. This stays
+  /// true after the user has lost that group.
   public boolean hasHome() {
     return home != User.NO_HOME;
   }
@@ -73,8 +74,8 @@ public final class Rights {
     return isRoot || (isAdministrator && group == home);
   }
 
-  /// Whether the user may use a group at all. A user may always use their home, and a user without
-  /// a home may always use `default` (etcd-A9).
+  /// Whether the user may use a group at all. A tenant's user or owner may always use the tenant's
+  /// group (the user's [home][User#home]), and any other user may always use `default` (etcd-A9).
   public boolean mayUse(int group) {
     return isRoot
         || group == (hasHome() ? home : Permission.DEFAULT_GROUP)

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// The part of the policy that belongs to one home group. The users and roles without a home form
-/// one more such part, which belongs to the cluster.
+/// The users and roles of one tenant. A tenant is a group that has an owner, and that group is the
+/// *home* of these users and roles. The users and roles without a home form one more such part of
+/// the policy, which belongs to the cluster.
 ///
 /// The user `app` of the tenant `shop` has the full name `app@shop`, and roles are named likewise.
 /// The policy stores only full names. The name alone does not show that a user belongs to a tenant,

@@ -29,7 +29,7 @@ public record TenantUsers(String group, @Nullable User owner, List<User> users, 
                   in.list(1, from -> User.CODEC.decode(from.bytes())),
                   in.list(1, from -> Role.CODEC.decode(from.bytes()))));
 
-  /// Selects the users and roles of one home group from all those of the cluster.
+  /// Selects the users and roles of the tenant in the group `home` from all those of the cluster.
   public static TenantUsers of(String group, int home, List<User> users, List<Role> roles) {
     var own = users.stream().filter(user -> user.home() == home).toList();
     return new TenantUsers(

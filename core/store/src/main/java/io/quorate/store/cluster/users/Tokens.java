@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// A set of tokens of all users. It holds either the valid random tokens, or the tokens that were
 /// logged out.
 public final class Tokens {
-  /// The maximum number of tokens of a user without a home, and of all users of one home together.
+  /// The maximum number of tokens of a user who belongs to no tenant, and of all users of one
+  /// [Tenant] together.
   static final int MAX_PER_USER = 10_000;
 
   /// The maximum number of expired tokens that one login or logout deletes.

@@ -70,17 +70,20 @@ public record User(
     this(name, id, password, passwordVersion, roles, NO_HOME, false);
   }
 
-  /// Whether the user has or had a home. Such a user never reaches another group.
+  /// Whether the user is confined to a tenant's group, which is the user's [#home]. Such a user
+  /// never reaches another group, even after losing that one.
   public boolean hasHome() {
     return home != NO_HOME;
   }
 
-  /// Whether the user owns its home. An owner has no roles.
+  /// Whether the user is the owner of a tenant's group, which is then the user's [#home]. An owner
+  /// has no roles.
   public boolean isOwner() {
     return home > NO_HOME && !isTenantUser;
   }
 
-  /// Whether the user may do everything in its home, and manage the users and roles of that tenant.
+  /// Whether the user is an administrator of a [Tenant]: the user may do everything in the tenant's
+  /// group, and manage its users and roles.
   public boolean isAdministrator() {
     return isOwner() || roles.stream().anyMatch(this::isRootOfTenant);
   }

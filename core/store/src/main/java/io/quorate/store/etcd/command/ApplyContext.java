@@ -115,9 +115,9 @@ public final class ApplyContext {
     kind = GroupKind.of(keys(), storage.featureLevel());
   }
 
-  /// Updates the group's kind after a write that may have changed the [MachineHead]. Such a write
-  /// never turns a group into a tree or back, because earlier versions would then apply the next
-  /// commands differently.
+  /// Updates the group's kind after a write that may have changed the [MachineHead] key. Such a
+  /// write never changes whether the group is a tree of znodes, because earlier versions would then
+  /// apply the next commands differently.
   public void onHeadWritten() {
     if (kind != GroupKind.TREE) {
       kind = GroupKind.ofOtherThanTree(keys(), storage.featureLevel());

@@ -121,7 +121,8 @@ public final class Subject<S> {
       return commands.getLast();
     }
 
-    @SuppressWarnings("unchecked") // the cast is safe: the request comes from this row's decoder
+    // The cast is safe, because the request comes from the decoder of the same declaration.
+    @SuppressWarnings("unchecked")
     Outcome apply(ApplyContext context, Object request) {
       return requireNonNull(handler).apply(context, (R) request);
     }

@@ -108,8 +108,8 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
   }
 
   private static boolean mayHaveDeletes(List<SeenRange> reads, StoreView state) {
-    // A read of a single key that existed needs no search for deletes, because the key's revision
-    // already shows that it was not deleted.
+    // A read of a single key that existed needs no search for deletes, because the key's unchanged
+    // revision already shows that it was not deleted.
     var open = reads.stream().filter(seen -> seen.count() == 0 || !seen.keys().isSingle()).toList();
     long since = open.stream().mapToLong(SeenRange::revision).min().orElse(Long.MAX_VALUE);
     if (since >= state.revisions().newest()) {

@@ -17,8 +17,9 @@ import java.util.Map;
 public final class SurvivingDecisions {
   private SurvivingDecisions() {}
 
-  /// The commands that end the prepared transactions of a group. They commit each prepare that a
-  /// decision names, and drop the others.
+  /// Returns the commands that end the prepared transactions of a group. They commit each prepared
+  /// transaction that a surviving coordinator's decision names, and drop all other prepared
+  /// transactions.
   ///
   /// @param all the transactions of all surviving groups, by number
   public static List<Finish> finishes(int group, Map<Integer, Transactions> all) {

@@ -426,7 +426,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   Outcome suspend(long successor) {
     if (!context.hasLevel(FeatureLevel.REVISION_FLOOR)) {
       return new Outcome.Failed(
-          Failure.TRANSACTIONS_LEFT); // the group's feature level soon follows that of `default`
+          // The caller can try again, because the group's feature level soon follows that of
+          // `default`.
+          Failure.TRANSACTIONS_LEFT);
     } else if (!isClosedFinally()) {
       closed = new Closed(false, (int) successor);
       TransactionRecord.put(context.memtable(), closed.id(), closed);

@@ -53,7 +53,7 @@ public final class HashJobs {
 
     private HeldStates.@Nullable Hold hold;
 
-    /// Creates a job that hashes a piece of the current state.
+    /// Creates a job that hashes one [Piece] of the history, as it is in the current state.
     ///
     /// @param then receives the finished walks in order; the list is empty if the caller has gone,
     ///   or the job was given up

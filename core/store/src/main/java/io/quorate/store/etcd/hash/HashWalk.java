@@ -92,14 +92,16 @@ final class HashWalk implements AutoCloseable {
     return half;
   }
 
-  /// Returns the hash of the store after the last step, for a walk whose piece is the whole store.
+  /// Returns the hash of the whole store after the last step. This walk's [Piece] must cover the
+  /// whole store.
   ///
   /// @param later the finished walks over the revisions that this one has given away, in order
   StoreHash hash(List<HashWalk> later) {
     return new StoreHash(joined(later), revisions.compacted(), piece.last(), revisions.newest());
   }
 
-  /// Returns the hash of this walk's piece. Call this method after the last step.
+  /// Returns the hash of the [Piece] of the history that this walk covers. Call this method after
+  /// the last step.
   Piece.Hash hashOfPiece() {
     return new Piece.Hash(revisions.compacted(), joined(List.of()), next);
   }

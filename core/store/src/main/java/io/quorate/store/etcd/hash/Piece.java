@@ -28,7 +28,7 @@ public record Piece(long mod, int sub, long last, long older, long bytes) {
           },
           in -> new Piece(in.count(), (int) in.count(), in.count(), in.count(), in.count()));
 
-  /// The hash of what a replica has stored in a piece.
+  /// The hash of the changes that a replica has stored in one [Piece] of the history.
   ///
   /// @param compacted the replica's compacted revision. Hashes are comparable only if it is equal
   /// @param hash CRC-32C

@@ -213,7 +213,7 @@ public final class Write {
     return new Outcome.Done(revision(), body);
   }
 
-  /// Adds the current key of a walk to the keys that a delete has found.
+  /// Adds the key at which the iterator `walk` stands to the keys that a delete has found.
   ///
   /// @return whether the changes of this write still fit into a slice, the limit on the changes
   ///   that a delete keeps in memory
@@ -233,8 +233,8 @@ public final class Write {
     if (responseNeeded && delete.prevKv()) {
       try (var walk = keys.walk(range, Keys.NEWEST)) {
         while (walk.next() && previous.add(walk.found())) {
-          // The loop's condition adds the previous key-values, until all are added or the budget is
-          // exceeded.
+          // The body is empty, because the loop's condition does the work: it adds the previous
+          // key-values until all are added or the budget is exceeded.
         }
       }
     }
@@ -309,8 +309,8 @@ public final class Write {
   private Bytes deleteResponse(List<Found> found, boolean withPrevious) {
     var previous = ResponseRecords.whole(keys, Responses.DELETE_RECORDS, budget);
     for (int i = 0; withPrevious && i < found.size() && previous.add(found.get(i)); i++) {
-      // The loop's condition adds the previous key-values, until all are added or the budget is
-      // exceeded.
+      // The body is empty, because the loop's condition does the work: it adds the previous
+      // key-values until all are added or the budget is exceeded.
     }
     return budget.isExceeded() ? Bytes.EMPTY : Responses.deleteRange(found.size(), previous);
   }

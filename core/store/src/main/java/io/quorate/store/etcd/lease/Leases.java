@@ -57,7 +57,8 @@ public final class Leases {
     return ticks;
   }
 
-  /// The count of ticks at the start of each long lease, by id.
+  /// For each lease with a long TTL, by id, the count of [ticks][LeaseTime] at its grant or last
+  /// renewal.
   public SortedMap<Long, Long> starts() {
     return Collections.unmodifiableSortedMap(starts);
   }

@@ -105,10 +105,10 @@ public final class RangeQuery {
     return isSorted() ? !cutsByKey() && RangeSearch.findsBest(request) : request.isFiltered();
   }
 
-  /// Collects the same keys as a scan would, but uses the spans to skip parts of the range. The
-  /// memory that the search holds depends on this node's spans, and counts towards the budget. So
-  /// commands must not use the search, because the response to a command must exceed the budget on
-  /// all replicas or on none.
+  /// Collects the same keys as a scan would, but skips parts of the range with the help of the
+  /// *spans*, which are in-memory summaries of key ranges. The memory that the search holds depends
+  /// on this node's spans, and counts towards the budget. So commands must not use the search,
+  /// because the response to a command must exceed the budget on all replicas or on none.
   ///
   /// @return false if the budget is exceeded
   private boolean search(SpannedKeys spanned, long revision) {

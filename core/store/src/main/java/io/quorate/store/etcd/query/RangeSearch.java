@@ -37,8 +37,8 @@ final class RangeSearch implements SpannedKeys.Search {
     this.best = new PriorityQueue<>(bestFirst.reversed());
   }
 
-  /// Whether a search can find the first keys of a sorted read from the revision and key bounds of
-  /// the spans.
+  /// Whether the first keys of a sorted read can be found without a full scan, from the bounds on
+  /// keys and revisions that the store keeps for each span of the key space.
   static boolean findsBest(Request.Range request) {
     return request.limit() > 0
         && request.limit() <= MAX_BEST
@@ -97,9 +97,9 @@ final class RangeSearch implements SpannedKeys.Search {
     return order < 0 || (order == 0 && hasLowerKeys);
   }
 
-  /// Returns the rank of a part of the range: the revision of any of its keys that could sort
-  /// first. The revision is negated for descending order, so that a lower rank always sorts
-  /// earlier.
+  /// Returns the rank of a part of the range, which is the best revision that any of its keys can
+  /// have in the requested order. For descending order the revision is negated, so that a lower
+  /// rank always sorts earlier.
   private long rank(Bounds part) {
     var revisions = request.target() == SortTarget.CREATE ? part.create() : part.mod();
     return isDescending ? -revisions.max() : revisions.min();

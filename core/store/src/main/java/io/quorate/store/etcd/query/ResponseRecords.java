@@ -21,8 +21,8 @@ public final class ResponseRecords {
   /// The approximate memory that a key takes while the read of its value is deferred.
   private static final long DEFERRED_BYTES = 200;
 
-  /// Once the reads of this many values are deferred, the values of a further batch are deferred
-  /// only if its keys take less memory than its encoded records would.
+  /// The number of deferred value reads beyond which the values of a further batch of records are
+  /// deferred only if its keys take less memory than its encoded records would.
   private static final int MAX_DEFERRED_SMALL = 50_000;
 
   private final Keys keys;
@@ -104,12 +104,13 @@ public final class ResponseRecords {
   }
 
   /// Returns a function that writes all records. Call this method before the response's buffer is
-  /// allocated, because a short read may be aborted here.
+  /// allocated, because a read with a limit on its work may be aborted in this method.
   Consumer<ProtoWriter> readAll() {
     if (done.isEmpty() && !isLarge()) {
       return readPart();
     }
-    // leaves out the last batch, because one batch of any size is allowed
+    // The bytes of the last batch of records do not count towards the read's limit on its work,
+    // because one batch of any size is allowed.
     long bytesBeforeLastPart = deferredSize;
     endPart();
     if (!deferred.isEmpty()) {

@@ -175,7 +175,8 @@ public final class Sessions implements Subject.Digested {
     return sessions.size();
   }
 
-  /// Whether the group has so few sessions that a further one may open even if the group is full.
+  /// Whether the group has fewer sessions than the number that is always allowed, so that a further
+  /// session may open even if the group is full.
   public boolean hasReserve() {
     return sessions.size() < WriteLimits.RESERVED_SESSIONS;
   }

@@ -127,8 +127,9 @@ public final class HeldHistory {
 
     private boolean step(Engine.Snapshot state) {
       if (history == null) {
-        // The snapshot may already record a later compaction, but no version has been purged for
-        // that compaction yet. So the earlier compacted revision still holds.
+        // The engine's snapshot may already record a later compaction, but no version has been
+        // purged for that compaction yet. So the history is still readable from the earlier
+        // compacted revision.
         var stored = StoreView.of(state);
         var shown = new Revisions(stored.revisions().newest(), revisions.compacted());
         history = new History(new StoreView(state, stored.keys(), shown), walk.from());
