@@ -123,7 +123,7 @@ public final class ServiceWiring {
       Consumer<String> info,
       Consumer<String> slowCalls) {}
 
-  /// The parts that serve one group.
+  /// The store, the watch hub, the lessor and the services of one group.
   public record Parts(KvStore store, WatchHub watches, Lessor lessor, ServedGroup services) {}
 
   private final Node<Outcome> node;
@@ -331,7 +331,7 @@ public final class ServiceWiring {
 
   private Parts serve(String name, Group<Outcome> group) {
     var store = stores.take(group.number());
-    // holds commands until FeatureLevelRaiser has raised the level
+    // The group holds commands back until FeatureLevelRaiser has raised it to this level.
     group.requireFeatureLevel(FeatureLevel.OLDEST_PEER);
     group.onElectionEvent(event -> {
       var protocol = Protocols.named(group.replica().era().protocol());

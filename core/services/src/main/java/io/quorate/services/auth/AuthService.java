@@ -206,7 +206,8 @@ final class AuthService {
     int home = metadata.caller().home();
     var group = home == User.NO_HOME ? "" : served.store().groups().nameOf(home);
     if (group == null) {
-      // The caller's home group has ended since the caller was checked.
+      // The caller's home group (the group of its tenant) has ceased to exist since the caller's
+      // rights were checked.
       reply.fail(Failure.POLICY_CHANGED);
     } else {
       then.accept(
@@ -225,7 +226,7 @@ final class AuthService {
   }
 
   /// Looks up the number of the group that the call names, and passes it to `then`. For a tenant's
-  /// role, `default` stands for the tenant's home group.
+  /// role, `default` stands for the tenant's own group.
   private <T> void inGroup(Call<T> call, String roleName, ObjIntConsumer<Call<T>> then) {
     var name = call.metadata.groupName();
     var role = call.view.role(roleName);
@@ -355,7 +356,8 @@ final class AuthService {
     var name = call.view.userName(call.request.getName());
     var user = call.view.user(name);
     if (user != null && user.password() == null) {
-      // The policy would ignore a password for this user.
+      // The call is refused, because this user has no password and the policy would ignore a new
+      // one.
       call.reply.fail(Failure.NO_PASSWORD_TO_CHANGE);
       return;
     }
@@ -453,9 +455,10 @@ final class AuthService {
         ServedGroup.replyTo(
             reply,
             outcome -> {
-              // The user or role may have passed from a tenant to the cluster since `home` was
-              // looked up. The change then concerns all groups, so waiting for the tenant's home
-              // group alone is not enough.
+              // `home` is the group of the tenant that the user or role belonged to when it was
+              // looked up. The user or role may have passed from the tenant to the cluster since
+              // then. The change then concerns all groups, so waiting for the tenant's group alone
+              // is not enough.
               boolean staysInHome =
                   outcome instanceof Outcome.Done
                       && minVersions.policy().versionOf(User.NO_HOME) == before;

@@ -101,7 +101,8 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
 
   private void run() {
     if (retries > 0) {
-      authorizer.identify(caller, metadata); // the newest policy may know the caller's user
+      // The caller is identified again on a retry, because the newer policy may know its user.
+      authorizer.identify(caller, metadata);
     }
     caller.onRouted();
     hasReachedGate = true;

@@ -130,7 +130,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   private void open() {
     caller.onRouted();
-    authorizer.identify(caller, metadata); // the newest policy may know the caller's user
+    // The caller is identified again, because the newest policy may know its user.
+    authorizer.identify(caller, metadata);
     allowedIn = caller.permit().version();
     authorizer.add(this);
     service = rpc.open(metadata.by(caller), new Responses());
@@ -295,8 +296,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   @Override
   public void onPolicyChange() {
-    // A caller without a home group always renews its permit, because it may be using the group of
-    // the tenant whose policy has changed.
+    // A caller that belongs to no tenant is always checked again, because it may be using the group
+    // of the tenant whose policy has changed.
     if (isOver
         || service == null
         || (caller.home() != User.NO_HOME && held.isEmpty() && maySend())) {
@@ -370,8 +371,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
       return isOpen() && client.isReady() && hasRoom();
     }
 
-    /// Whether the caller's account has room for responses. If not, the stream resumes as soon as
-    /// the account has room.
+    /// Whether the caller's memory account has room for further responses. If not, the stream
+    /// resumes as soon as it has.
     private boolean hasRoom() {
       return method.limitsItself()
           || caller.charge().hasRoomOrAwaits(0, AuthorizedStream.this::onReady);

@@ -177,8 +177,8 @@ public final class Authorizer {
     return !hasUsers || (user != null && user.isRoot());
   }
 
-  /// Charges a call to an account. A user with a home group is charged in that group, whichever
-  /// group the call names.
+  /// Charges a call's memory to an account. A tenant's user is charged in the tenant's own group
+  /// (its home group), whichever group the call names.
   ///
   /// @return the name of the group to which the account belongs
   private String identify(Charge charge, Rpc.Metadata metadata, @Nullable User user) {
@@ -197,8 +197,8 @@ public final class Authorizer {
     return group;
   }
 
-  /// The traffic meter of a call. A call that ended before its caller was identified counts under
-  /// the account for strangers.
+  /// Returns the traffic meter of a call. A call that ended before its caller was identified is
+  /// counted under the shared account for unidentified callers.
   Traffic.Meter meterOf(CheckedCaller caller, Rpc.Metadata metadata) {
     var meter = caller.meter();
     return meter != null
@@ -238,8 +238,8 @@ public final class Authorizer {
     return slowCalls;
   }
 
-  /// The groups that a call concerns. An owner's home group is listed under its real name, not as
-  /// `default`.
+  /// Returns the names of the groups that a call concerns. A tenant calls its own group `default`,
+  /// but that group is listed under its real name.
   List<String> groupsOf(
       ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller) {
     var groups = served.store().groups();
@@ -248,8 +248,9 @@ public final class Authorizer {
         .toList();
   }
 
-  /// How long the option for local reads delays a call to these groups. A commit across groups is
-  /// delayed three times, because it takes three steps.
+  /// Returns how long a call to these groups is delayed because they have local reads enabled,
+  /// which makes their replicas apply writes late. A commit across groups is delayed three times as
+  /// long, because it takes three steps.
   long applyDelayNanos(List<String> groups) {
     long longest = 0;
     for (var name : groups) {

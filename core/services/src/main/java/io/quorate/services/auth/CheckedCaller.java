@@ -54,11 +54,11 @@ final class CheckedCaller implements Caller {
 
   private @Nullable Token acceptedToken;
 
-  /// The user's home group, as of the last check that found the user.
+  /// The user's home group (the group of its tenant), as of the last check that found the user.
   private int home = User.NO_HOME;
 
-  /// Whether the call has been routed to its group. From then on, a change of the user's home group
-  /// ends the call.
+  /// Whether the call has been routed to its group. From then on, the call ends if its user gets
+  /// another home group, which is the group that `default` stands for.
   private boolean isRouted;
 
   /// The user's name for the audit log; empty if no user is known.
@@ -138,8 +138,9 @@ final class CheckedCaller implements Caller {
     isRouted = true;
   }
 
-  /// Whether the caller may have a home group of which this node has not heard yet. Such a call
-  /// must not be routed to `default` before the node has caught up with the policy.
+  /// Whether the caller may be a tenant's user that this node does not know as one yet. For such a
+  /// user, `default` stands for the tenant's own group. So the call must not be routed to the real
+  /// `default` before the node has caught up with the policy.
   boolean mayHaveUnknownHome(Rpc.Metadata metadata) {
     boolean hasCredentials =
         credentials.token() != null
@@ -301,7 +302,8 @@ final class CheckedCaller implements Caller {
         && demand.invalid() == null
         && method.scope().isRouted()
         && hasHome()) {
-      demand = Demand.ANY_USER; // a stream needs no user in `default`, but does in a home group
+      // A stream in `default` can be opened without a user, but one in a tenant's group cannot.
+      demand = Demand.ANY_USER;
     }
     var suffices = demand.suffices();
     if (suffices == null) {

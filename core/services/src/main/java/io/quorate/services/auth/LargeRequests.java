@@ -23,8 +23,8 @@ final class LargeRequests {
   /// messages in each of the two branches.
   private static final long PARTS_PER_OP = 5;
 
-  /// How many copies of a request are in memory. It is copied once, into its command or into its
-  /// parsed form.
+  /// The number of copies of a request that are in memory: the received bytes, and one copy in the
+  /// request's command or in its parsed form.
   private static final long COPIES = 2;
 
   /// The estimated heap use of one parsed part of a request, in bytes.

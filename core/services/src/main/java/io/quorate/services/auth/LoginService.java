@@ -131,8 +131,9 @@ final class LoginService {
     }
   }
 
-  /// Answers a successful login with its token. A user with a home group gets no Raft term in the
-  /// header, because its client would compare that term with the terms of its home group.
+  /// Answers a successful login with its token. A tenant's user gets no Raft term in the header,
+  /// because its client would compare that term of `default` with the terms of the tenant's own
+  /// group.
   private void answer(User user, String token, Rpc.Reply reply) {
     var header = served.header(served.store().revision()).toBuilder();
     if (user.home() != User.NO_HOME) {

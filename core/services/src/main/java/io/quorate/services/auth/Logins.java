@@ -31,8 +31,8 @@ final class Logins {
   /// A valid token together with its user.
   ///
   /// @param isOld whether the token is a signed one from before the last change of the policy. It
-  ///   is always false for a user with a home group, so that one tenant's changes cannot invalidate
-  ///   the tokens of another
+  ///   is always false for a tenant's user, so that one tenant's changes cannot invalidate the
+  ///   tokens of another
   record Login(User user, Token token, boolean isOld) {}
 
   private final Node<Outcome> node;
@@ -129,8 +129,8 @@ final class Logins {
         .onProgress(() -> {
           var present = policy().loggedOut();
 
-          // The count of additions alone would miss a change, because installing a snapshot
-          // replaces the whole list of logouts.
+          // The lists are compared as well as their counts of added logouts, because installing a
+          // snapshot replaces the whole list, and the count alone could miss that.
           if (!present.equals(seenLogouts) || present.additions() != seenAdditions) {
             seenLogouts = present;
             seenAdditions = present.additions();

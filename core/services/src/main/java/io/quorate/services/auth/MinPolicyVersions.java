@@ -87,8 +87,8 @@ public final class MinPolicyVersions {
   /// Whether this node's policy is older than a minimum policy version that the node has applied in
   /// a group. That group's local replica may then hold data that a newer policy protects.
   ///
-  /// @param home the caller's home group, if any. A caller with a home reaches no other group, so
-  ///   only that group counts
+  /// @param home the group of the caller's tenant, if it has one. A tenant's user can reach no
+  ///   other group, so only that group counts
   boolean isBehind(int home) {
     return policy().version() < (home > User.NO_HOME ? ahead.getOrDefault(home, 0L) : highest);
   }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs slow password hashes off the loop, one at a time. The tenants take turns, the addresses of
 /// a tenant take turns, and so do the users at one address. So a flood of logins delays each hash
-/// of another sender by only one hash. All users without a home count as one tenant.
+/// of another sender by only one hash. All users that belong to no tenant count as one tenant
+/// together.
 ///
 /// The queue has accounts of its own, because the caller of a login only claims to be its user, and
 /// must not use up the memory of that user's account.
@@ -59,8 +60,8 @@ final class PasswordQueue {
 
   private record Sender(int home, String address, String user) {}
 
-  /// The waiting jobs of one sender. A line has exactly one entry in the fair queue, even if its
-  /// jobs are cancelled.
+  /// The waiting password jobs of one sender. Each instance has exactly one entry in the fair
+  /// queue, even if its jobs are cancelled.
   private record Line(Sender sender, Charge charge, ArrayDeque<Job<?>> jobs) {}
 
   private final Worker worker;
@@ -78,7 +79,7 @@ final class PasswordQueue {
     submit(metadata.caller().permit().user(), metadata.credentials().address(), reply, work, then);
   }
 
-  /// Adds a job to the line of a user at an address.
+  /// Adds a password job to the waiting jobs of one user at one address.
   ///
   /// @param user null if no such user exists
   /// @param reply is failed if too many jobs are waiting, or if the call is cancelled before its
@@ -104,8 +105,9 @@ final class PasswordQueue {
     runNext();
   }
 
-  /// Creates the line of waiting jobs for a sender. In the queue's tree of accounts, the address is
-  /// on the second level, and the user on the third.
+  /// Creates the list of waiting jobs for a sender, and adds it to the fair queue. In the queue's
+  /// tree of accounts, the tenant is on the first level, the address on the second, and the user on
+  /// the third.
   private Line open(Sender sender) {
     var charge = accounts.openAlone(sender.user, () -> {}, 0);
     charge.chargeTo(String.valueOf(sender.home), sender.address);

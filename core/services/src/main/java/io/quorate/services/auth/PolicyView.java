@@ -10,11 +10,11 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The users and roles as one caller sees and names them. A caller with a home sees only its
-/// [Tenant], under short names. Any other caller sees everything, under full names.
+/// The users and roles as one caller sees and names them. A tenant's user sees only its [Tenant],
+/// under short names. Any other caller sees everything, under full names.
 ///
-/// @param home the caller's home group, or [User#NO_HOME]
-/// @param group the name of that home group
+/// @param home the group of the caller's tenant, or [User#NO_HOME]
+/// @param group the name of that group
 record PolicyView(Policy policy, int home, String group) {
   boolean isOfTenant() {
     return home != User.NO_HOME;

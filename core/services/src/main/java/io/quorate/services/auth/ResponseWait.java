@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// its earlier responses. This is needed because a node that was stalled answers many reads at
 /// once, faster than even a healthy client takes them.
 final class ResponseWait {
-  /// The wait ends if the client reads nothing for this time.
+  /// The wait for room ends if the client reads none of its responses for this long.
   private static final long STALL_NANOS = 5_000_000_000L;
 
   private final Node<?> node;

@@ -163,8 +163,8 @@ public final class TreeGuard {
       Consumer<RpcError> refused) {
     var concerned = hasUsers() ? List.<Integer>of() : concerned(method, metadata, request);
     var check = new Check(concerned.size() + 1, allowed, refused);
-    // A call in one group reaches this guard only if this node's replica serves it, so the local
-    // replica is asked for such a call.
+    // A call that concerns only one group reaches this guard only if this node's replica serves it.
+    // So for such a call, the local replica is asked whether the group is protected.
     concerned.forEach(number -> ask(number, isOfOneGroup(method), metadata, check::onAnswer));
     check.onAnswer(null);
   }

@@ -150,8 +150,9 @@ final class ConsistentCut {
       if (isOver) {
         return;
       } else if (addParts()) {
-        // A group that is new to the cut runs a read barrier first, because its snapshot also needs
-        // the recent leases, and changes of leases have no revision.
+        // A group that has just been added to the backup runs a read barrier first. Its snapshot
+        // also needs the recent changes of leases, and those create no revision that would reveal a
+        // lagging replica.
         run(Step.BARRIER, _ -> take());
       } else {
         run(Step.TAKE, _ -> confirm());

@@ -35,8 +35,8 @@ final class LogRead {
   private final List<Entry> entries = new ArrayList<>();
   private long bytesLeft;
 
-  /// The room that is reserved for the entries in the caller's account, until they are charged as
-  /// its response.
+  /// The bytes that are reserved for the log entries in the caller's memory account, until the
+  /// entries are charged to that account as the response.
   private long reservedBytes;
 
   LogRead(

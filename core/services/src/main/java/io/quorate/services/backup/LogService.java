@@ -84,7 +84,8 @@ public final class LogService {
       return;
     }
     long applied = group.replica().applied();
-    // A replica that lacks the caller's last entry either lags, or has another log.
+    // If this replica lacks the last entry that the caller has read, it either lags or has a
+    // different log. So it catches up with a read barrier before it answers.
     if (request.getLinearizable() || applied < request.getAfter()) {
       group.barrier(Callback.of(_ -> ofDefault.node().after(0, call::answer), reply::fail));
     } else if (request.hasAfter() && applied == request.getAfter()) {

@@ -136,8 +136,8 @@ public final class RestoreService {
     if (replaced != null && request.getProtocol().isEmpty()) {
       complete.setProtocol(served.store().plan().confirmed(replaced).protocol());
     }
-    // A recovered group gets its options from the plan after the copy, because the delay for local
-    // reads would slow the copy down.
+    // A recovered group gets its options only after its data are copied, through the cluster's
+    // plan. The option for local reads delays each write, and so would slow the copy down.
     boolean getsOptionsLater = restore.getRecoveredGroup() != 0 && served.store().plan().hasBegun();
     if (replaced != null && !request.hasLocalReadsMillis() && !getsOptionsLater) {
       complete.setLocalReadsMillis(

@@ -38,7 +38,8 @@ public final class TenantRestores {
         var plain = BeginRestoreRequest.newBuilder().setReplace(true);
         plain.getGroupBuilder().setName(name).getSettingsBuilder();
         var asked = call.request().toBuilder();
-        // makes empty settings compare equal to missing ones
+        // Creates the settings if they are missing, so that empty and missing settings compare
+        // equal.
         asked.getGroupBuilder().getSettingsBuilder();
         return asked.build().equals(plain.build()) ? Demand.toMaintain(name) : Demand.ROOT;
       };
@@ -47,8 +48,9 @@ public final class TenantRestores {
   /// on all nodes, and makes them erase a group.
   private static final long PAUSE_SECONDS = 10;
 
-  /// A snapshot may exceed the quota by the quota divided by this number. A full group may exceed
-  /// its quota by that much, and must still be able to restore itself.
+  /// The divisor of the allowance by which a tenant's snapshot may exceed its quota: the allowance
+  /// is the quota divided by this number. A full group may exceed its quota by that much, and must
+  /// still be able to restore its own snapshot.
   private static final int SLACK_PART = 8;
 
   private final ServedGroup served;
@@ -74,7 +76,7 @@ public final class TenantRestores {
   }
 
   /// Whether a caller may continue or end a restore. A tenant may also use a restore that is
-  /// finished, if the restored group has become its home group.
+  /// finished, if the restored group has become the tenant's own group.
   boolean mayUse(Caller caller, int restore) {
     var begun = served.store().groups().restores().pending().get(restore);
     return !isOfTenant(caller)
@@ -124,7 +126,8 @@ public final class TenantRestores {
       return;
     }
     if (part.leases().size() + part.changes().size() > PartWriter.Size.DEFAULT.items()) {
-      reply.fail(Failure.MALFORMED_REQUEST); // applying so large a part would hold up other groups
+      // The part is refused, because applying so many items at once would hold up other groups.
+      reply.fail(Failure.MALFORMED_REQUEST);
       return;
     }
     Runnable check = () -> check(home, replica, part, reply, propose);

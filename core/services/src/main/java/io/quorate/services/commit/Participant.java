@@ -21,14 +21,15 @@ sealed interface Participant permits LocalParticipant, RemoteParticipant {
 
   void take(Step step, Callback<Outcome> call);
 
-  /// Runs `then` when the claims that waiting requests now have on the given keys have ended, or
-  /// when the group has failed to answer.
+  /// Runs `then` when the current claims on the given keys have ended, or when the group has failed
+  /// to answer. A *claim* is a notice with which a request that waits for locks keeps new
+  /// transactions from locking its keys.
   default void awaitClaims(Footprint keys, Runnable then) {
     take(new Step.AwaitClaims(keys), Callback.of(_ -> then.run(), _ -> then.run()));
   }
 
-  /// Checks that the group has room for its part of a transaction, and passes what the transaction
-  /// already holds there to `then`. Fails the call if there is no room.
+  /// Checks that the group has room for its part of a transaction, and tells `then` which locks the
+  /// transaction already holds in the group. Fails the call if there is no room.
   void inspect(TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then);
 
   /// Encodes a command with the caller's authority, and passes it to `then`. See

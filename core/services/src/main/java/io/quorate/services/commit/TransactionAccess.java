@@ -42,8 +42,8 @@ final class TransactionAccess {
     return metadata.sequence() == null ? demand.checked() : demand;
   }
 
-  /// Returns a copy of a commit request in which the real name of the caller's home group replaces
-  /// the name `default`.
+  /// Returns a copy of a commit request in which the name `default`, which a tenant uses for its
+  /// own group, is replaced with that group's real name.
   static CommitRequest resolved(CommitRequest request, Caller caller, GroupDirectory groups) {
     if (caller.home() == User.NO_HOME) {
       return request;
@@ -55,8 +55,8 @@ final class TransactionAccess {
     return resolved.build();
   }
 
-  /// The rights that a reservation needs. They include no keys, because the service skips the
-  /// ranges that the caller may not write.
+  /// Returns the rights that are needed to reserve keys for a transaction. No rights to particular
+  /// keys are needed, because the service skips the ranges that the caller may not write.
   static Demand toReserve(ReserveRequest request) {
     var parts = request.getPartsList();
     return Demand.of(parts.stream().map(part -> new KeyUses(part.getGroup()).use()).toList());

@@ -93,13 +93,13 @@ final class TransactionCommit {
   }
 
   /// Starts the commit. Unless the transaction already holds locks, it first waits for earlier
-  /// claims on its keys and for pauses of writes.
+  /// requests that have claimed its keys, and for any backup that has paused writes.
   ///
   /// @param holds what the transaction already holds in each group, by the number of the group
   void begin(Map<Integer, Step.Holds> holds) {
     if (holds.values().stream().anyMatch(Step.Holds::hasLocks)) {
-      // A transaction that already holds locks does not wait for claims, because the claiming
-      // requests may be waiting for those locks.
+      // A transaction that already holds locks does not wait for the requests that have claimed its
+      // keys, because those requests may be waiting for its locks.
       prepare(holds.values().stream().allMatch(Step.Holds.RESERVATION::equals));
       return;
     }
@@ -196,7 +196,9 @@ final class TransactionCommit {
 
   private void abort() {
     if (obstacle instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
-      result.onRefused(obstacle); // the node checks the call again, and repeats it
+      // The transaction is not aborted, because the node checks the call's rights again and repeats
+      // it.
+      result.onRefused(obstacle);
       return;
     }
     TransactionEnd.settle(

@@ -35,8 +35,9 @@ public final class TransactionEnd {
         caller, command, call, encoded -> coordinator.group().propose(encoded, call));
   }
 
-  /// Whether the coordinator has answered a request to settle without a decision, and may still
-  /// decide. After any other answer, the coordinator has decided or never will.
+  /// Whether a transaction is still undecided after a request to settle it, so that its coordinator
+  /// may yet decide. After any other answer to that request, the coordinator has decided or never
+  /// will.
   static boolean isOpen(Outcome settled) {
     return settled instanceof Outcome.Failed(var why)
         && why != Failure.SESSION_ENDED

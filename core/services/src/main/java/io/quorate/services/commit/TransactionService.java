@@ -468,8 +468,9 @@ public final class TransactionService {
         });
   }
 
-  /// Waits for the claims and pauses that came before a reservation. A repeated call does not wait,
-  /// because claims may be waiting for the locks that it already holds.
+  /// Before keys are reserved, waits for earlier requests that have claimed them, and for any
+  /// backup that has paused writes. A repeated call does not wait, because the claiming requests
+  /// may be waiting for the locks that it already holds.
   private static void awaitEarlier(
       ServedGroup coordinator, TransactionId id, List<Reservation> all, Runnable then) {
     if (coordinator.store().transactions().holding(id) != null) {

@@ -86,7 +86,8 @@ public final class Notices {
         });
   }
 
-  /// The claims that a new transaction has to wait for before it locks keys.
+  /// Returns the claims that a new transaction has to wait for before it locks keys. A *claim*
+  /// keeps new transactions from locking the keys of a request that is already waiting for locks.
   ///
   /// @param keys is called only if there are claims
   public List<Hold> claimsOn(Supplier<Footprint> keys) {
@@ -100,7 +101,8 @@ public final class Notices {
         .toList();
   }
 
-  /// Sets the listener that passes the pauses in this group's log on to all groups.
+  /// Sets the listener that is told of each pause of writes in this group's log, and that passes
+  /// the pause on to all groups.
   public void onPause(Consumer<Hold> listener) {
     pauseListener = listener;
   }

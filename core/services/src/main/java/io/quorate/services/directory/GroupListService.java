@@ -156,7 +156,8 @@ public final class GroupListService {
       status.addAlarms(
           AlarmMember.newBuilder()
               .setMemberID(alarm.node())
-              // Clients may have used any number as the alarm's type.
+              // The type is set as a plain number, because clients may have raised an alarm with
+              // any number.
               .setAlarmValue((int) alarm.type()));
     }
     return status;

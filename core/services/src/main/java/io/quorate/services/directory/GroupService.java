@@ -71,7 +71,8 @@ public final class GroupService {
     if (knowsZones || request.getSettings().getZones().getNamesCount() == 0) {
       createNow(metadata, request, reply);
     } else {
-      // Waits a moment, because nodes that have just started are about to report their zones.
+      // The creation waits a moment, because the request names zones, and nodes that have just
+      // started may not have reported theirs yet.
       served.node().after(ZONE_WAIT_NANOS, () -> createNow(metadata, request, reply));
     }
   }

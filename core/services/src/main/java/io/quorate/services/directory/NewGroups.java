@@ -129,8 +129,8 @@ public final class NewGroups {
     return era;
   }
 
-  /// Returns the voters that are suited to lead a new group: those in the leader zone or, if there
-  /// are none, those that are near a quorum.
+  /// Returns the voters that are suited to lead a new group: those in the group's leader zone or,
+  /// if there are none, those with a short round trip to a quorum.
   private List<ReplicaId> suitedToLead(List<ReplicaId> voters, Zoning zoning) {
     var topology = served.store().plan().topology();
     var inZone =
@@ -152,8 +152,8 @@ public final class NewGroups {
     return voters.get(Math.floorMod(place + served.store().groups().lastNumber(), voters.size()));
   }
 
-  /// Returns the first replicas of a new group: one on the node of each given replica of `default`,
-  /// except on nodes that are leaving the cluster.
+  /// Returns the first replicas of a new group. Each node that has one of the given replicas of
+  /// `default` gets one, unless the node is leaving the cluster.
   private List<ReplicaId> staying(List<ReplicaId> ofDefault) {
     var plan = served.store().plan();
     return ofDefault.stream()

@@ -61,8 +61,8 @@ public final class EtcdServices {
   /// Which nodes may become members.
   ///
   /// @param autoJoin whether an empty node that asks to join is added, or replaces a lost one
-  /// @param areTrusted whether nodes may also join automatically while clients must prove who they
-  ///   are
+  /// @param areTrusted whether peers are trusted, so that nodes may join automatically even while
+  ///   clients have to authenticate
   /// @param clientsNeedCertificates whether clients must prove who they are even while
   ///   authentication is off
   /// @param needTls whether this node accepts peers only with TLS

@@ -83,8 +83,8 @@ final class LeaseService {
         asked, reply, () -> admitTtl(asked, reply, ttl -> grant(ttl, asked.id(), metadata, reply)));
   }
 
-  /// Opens a session, possibly with a new lease. A group that has reached its quota still has a
-  /// reserve for such leases.
+  /// Opens a session, possibly with a new lease. Even a group that has reached its quota keeps some
+  /// space in reserve for the leases of sessions.
   private void openSession(Rpc.Metadata metadata, OpenSessionRequest request, Rpc.Reply reply) {
     var asked = new Request.LeaseGrant(request.getTtl(), 0);
     Runnable withNewLease =

@@ -198,7 +198,9 @@ final class Attempts implements Call.Receiver {
           when !isAnswered
               && (end.status().is(Failure.NO_LEADER)
                   || end.status().is(Failure.OUT_OF_SERVICE)) -> {
-        lastRefusal = end.status(); // the refused call had no effect, and other voters may be fit
+        // Another voter is tried, because the refused call had no effect, and that voter's replica
+        // may be available.
+        lastRefusal = end.status();
         tryElsewhere();
       }
       default -> {

@@ -177,7 +177,7 @@ public final class ForwardedServer implements Call.Receiver {
       requests = null;
       cancel = null;
     } else {
-      metadata.clear(); // the metadata belong to the dropped response
+      metadata.clear(); // the response was dropped, so its metadata are dropped too
       end(queue, RpcError.of(Failure.TOO_MUCH_UNREAD));
     }
   }

@@ -91,8 +91,8 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
     } else if (wantedBytes > 0 && !charge.hasRoomOrAwaits(0, this::onReady)) {
       return;
     }
-    // An earlier grant may have crossed the serving node's request for room, so what is already
-    // granted is subtracted.
+    // An earlier grant of credit may have been in transit while the serving node asked for more, so
+    // the bytes that are already granted are subtracted.
     long more = Math.max(0, wantedBytes - reservedBytes);
     charge.addUnread(more);
     reservedBytes += more;

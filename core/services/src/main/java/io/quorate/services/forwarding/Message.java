@@ -80,7 +80,7 @@ sealed interface Message {
       var reason = status.reason();
       out.varint(metadata.size() + (reason == null ? 0 : 1));
       if (reason != null) {
-        // The reason is sent as an entry of the metadata.
+        // The reason of a failure is encoded as one more entry of the metadata.
         out.string(Headers.ERROR);
         out.string(reason.name());
       }

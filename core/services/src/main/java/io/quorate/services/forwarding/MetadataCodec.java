@@ -20,9 +20,9 @@ final class MetadataCodec {
   /// encoding has no place for a new field.
   private static final String VOUCHED = " (trusted)";
 
-  /// The marker that precedes the name of a tenant's user, which is appended to the very end of the
-  /// caller's address. If that name were in the field of the common name, a node of 0.8.0 would
-  /// take it for the name of any user.
+  /// The marker that precedes the name of a tenant's user. Marker and name are appended to the very
+  /// end of the caller's address. The field for the certificate's common name cannot carry that
+  /// name, because a node of version 0.8.0 would then not restrict it to the users of tenants.
   private static final String TENANT_USER = " CN=";
 
   private MetadataCodec() {}

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /// call them next time. The metadata cannot carry them, because a watch stream gets its metadata
 /// only when it ends.
 public final class ReplicaHints {
-  /// The responses of these methods begin with a header of the group that the client has named.
+  /// The methods whose responses can carry a hint about replicas. Each of these responses begins
+  /// with a header of the group that the client has named.
   private static final List<String> METHODS =
       Stream.of(
               KVGrpc.getRangeMethod(),

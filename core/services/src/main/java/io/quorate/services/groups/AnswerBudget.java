@@ -82,8 +82,8 @@ public final class AnswerBudget {
     long free = WriteLimits.MAX_ANSWER_BYTES - sessions.answerBytes() - underWay;
     long needed = 0;
     if (user != UNRESTRICTED) {
-      // The commands in flight are counted once per node, because the user may have as many in
-      // flight at each other node.
+      // The user's commands in flight at this node are multiplied by the number of nodes, because
+      // the user may have as many in flight at each other node.
       long nodes = served.node().members().nodes().size();
       needed = sessions.answerBytesOf(user) + nodes * underWayBy.getOrDefault(user, 0L);
     }

@@ -10,7 +10,8 @@ public final class CheckProgress {
   private @Nullable Piece next;
   private OptionalLong endedAt = OptionalLong.empty();
 
-  /// Records that this replica has read one piece of the corruption check.
+  /// Records that this replica has hashed one more piece (a bounded part of the store) for the
+  /// corruption check.
   public void onRead(Piece.Hash hash, long now) {
     next = hash.next();
     endedAt = next == null ? OptionalLong.of(now) : endedAt;
@@ -22,7 +23,8 @@ public final class CheckProgress {
     next = null;
   }
 
-  /// Returns the piece that the corruption check reads next; null unless a check is under way.
+  /// Returns the part of the store that the corruption check hashes next; null unless a check is
+  /// under way.
   public @Nullable Piece next() {
     return next;
   }

@@ -26,9 +26,10 @@ final class FloorGate {
         done -> propose(() -> done.after(GroupTasks.RETRY_NANOS)));
   }
 
-  /// Lets the unary calls of a method wait for the floor as long as a write would. The calls
-  /// continue in the next turn, because the result of the floor's command arrives while the replica
-  /// is applying an entry.
+  /// Makes the unary calls of a method wait until the restored group knows the revision at which it
+  /// continues (its floor), but no longer than a write would wait. The calls continue in the next
+  /// turn of the node loop, because the result of the command that sets the floor arrives while the
+  /// replica is applying an entry.
   void delay(String method, RpcMethods rpcs) {
     rpcs.unary()
         .computeIfPresent(

@@ -6,7 +6,8 @@ public final class GroupLoad {
 
   private long calls;
 
-  /// The number of the current window, and the calls in it and in the one before.
+  /// The sequence number of the current ten-second interval. The next two fields count the calls in
+  /// this interval and in the one before.
   private long window;
 
   private long current;

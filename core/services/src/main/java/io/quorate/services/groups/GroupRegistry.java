@@ -109,8 +109,8 @@ public final class GroupRegistry {
   ///
   /// @throws DamageException if the data of a group are damaged
   public void open() throws DamageException {
-    // In a restored cluster, the other groups are opened only after `default` has begun, and
-    // `default` waits until the node is admitted to the cluster.
+    // In a restored cluster, the other groups are opened only after the replica of `default` has
+    // started its first era, which waits until the node is admitted to the cluster.
     if (node.group().replica().hasBegun()) {
       update();
       node.table().deleteRemains(directory.lastNumber());
@@ -264,7 +264,9 @@ public final class GroupRegistry {
         return false;
       }
     } else if (group != null && own.era() > group.replica().id().era()) {
-      return false; // this node has missed being removed from the group and added again
+      // This node was removed from the group and added again without noticing, so its open replica
+      // is outdated.
+      return false;
     } else if (node.table().isRetired(entry.number())) {
       return false;
     } else if (group == null && own.era() == 1) {
@@ -306,8 +308,8 @@ public final class GroupRegistry {
     onLoading.accept(replica);
   }
 
-  /// Whether a loading replica may be served. It is not enough that the restore is finished and the
-  /// group has its name, because this replica may lag behind the quorum.
+  /// Whether the replica of a restored group may be served. It is not enough that the restore is
+  /// finished and the group has its name, because this replica may lag behind the quorum.
   private boolean isLoaded(int number) {
     var replica = loading.get(number);
     return replica != null
@@ -375,7 +377,7 @@ public final class GroupRegistry {
     return locate(number) instanceof GroupLocation.Elsewhere;
   }
 
-  /// The groups whose replica here is not fit.
+  /// The groups whose replica on this node is unavailable.
   public List<ServedGroup> unfit() {
     return unfit.stream().map(served::get).toList();
   }
@@ -442,14 +444,14 @@ public final class GroupRegistry {
     return ofDefault;
   }
 
-  /// This node's replica of a group, fit or not; null if it is not open here. A call that any
-  /// replica can serve uses [#locate].
+  /// Returns this node's replica of a group, even if it is unavailable; null if it is not open
+  /// here. A call that any replica can serve uses [#locate] instead.
   public @Nullable ServedGroup named(String name) {
     return byName.get(name);
   }
 
-  /// Returns this node's replica of the group with the given number, fit or not; null if it is not
-  /// open here.
+  /// Returns this node's replica of the group with the given number, even if it is unavailable;
+  /// null if it is not open here.
   public @Nullable ServedGroup numbered(int number) {
     return served.get(number);
   }
@@ -485,7 +487,8 @@ public final class GroupRegistry {
       then.accept(known);
       return;
     } else if (ofDefault.group().fitness() != Fitness.FIT && listed.get().isPresent()) {
-      // The replica of `default` is not fit, so no read barrier would pass.
+      // This node's replica of `default` is unavailable, so the call fails at once: a read barrier
+      // would not pass.
       failed.accept(CallFailure.NO_REPLICA);
       return;
     }

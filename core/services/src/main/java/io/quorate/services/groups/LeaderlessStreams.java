@@ -69,7 +69,8 @@ public final class LeaderlessStreams {
     return group.leadership().leader() != null;
   }
 
-  /// Opens a stream that needs this replica to keep up with its group, unless the replica is unfit.
+  /// Opens a stream that needs this replica to keep up with its group, unless the replica is
+  /// unavailable.
   ///
   /// @param opening creates the handler of the stream's requests, which is notified when the stream
   ///   ends

@@ -31,7 +31,8 @@ final class OldVoterGuard {
     this.whenCurrent = whenCurrent;
   }
 
-  /// Makes a group wait for `default` if necessary. It is called before the group gets its first
+  /// Makes a group hold its calls back until this node has caught up with `default`, if the group's
+  /// voters differ from those of `default`. This method is called before the group gets its first
   /// call, while the node follows its current directory.
   void guard(Group<?> group) {
     var ofDefault = node.group();

@@ -145,7 +145,8 @@ public final class ServedGroup {
     return warningsForRoot.get();
   }
 
-  /// Sets the source of the protection that the snapshots of this group must record.
+  /// Sets the supplier of the access control that protects this group, which the group's snapshots
+  /// must record.
   public void protectBy(Supplier<Protection> source) {
     protection = source;
   }
@@ -315,8 +316,8 @@ public final class ServedGroup {
         rpcs.refuseWhile(name, this::refusal);
         floor.delay(name, rpcs);
       } else if (rpcs.streams().containsKey(name)) {
-        // A stream that is served while the group follows an etcd is a backup, which a corrupt
-        // replica must refuse.
+        // The only streams that are served while the group follows an etcd are backups, and a
+        // corrupt replica must refuse those.
         rpcs.refuseWhile(name, () -> isCorrupt() ? CORRUPT : null);
       }
     }
@@ -436,8 +437,9 @@ public final class ServedGroup {
             call::onFailure);
   }
 
-  /// Runs `then` if this replica is fit, and otherwise fails the call. If the replica still awaits
-  /// `default`, the check waits for that first.
+  /// Runs `then` if this replica is available, and otherwise fails the call. If the replica is
+  /// still waiting for the node to catch up with `default` after its start, the check waits for
+  /// that first.
   private void whenFit(Callback<?> call, Runnable then) {
     if (group.awaitsDefault()) {
       whenConfirmed(call, () -> whenFit(call, then));

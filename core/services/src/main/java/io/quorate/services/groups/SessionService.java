@@ -75,7 +75,8 @@ public final class SessionService {
       if (salt.isPresent()) {
         check(session, salt, call, then);
       } else {
-        // The session is unknown here, but this replica may be behind.
+        // The session is unknown here, but this replica may be behind, so it is looked up again
+        // after a read barrier.
         served.afterBarrier(call, () -> check(session, saltOf(session), call, then));
       }
     }

@@ -42,7 +42,8 @@ final class StoreInspection {
       } else if (ofDefault.list().stream().anyMatch(other -> !other.equals(own))) {
         throw replaced(stored);
       } else if (inspection.others.exists()) {
-        // The store of `default` is created before that of any other group.
+        // The store of `default` is created before that of any other group, so it cannot be missing
+        // while another group's store exists.
         throw stored.mismatch("is empty");
       }
       for (var each : directories.entrySet()) {
@@ -56,8 +57,9 @@ final class StoreInspection {
     return found;
   }
 
-  /// The error for a group whose state is missing, while another state of it exists. The replica
-  /// would otherwise begin empty, and delete that other state as a leftover.
+  /// Returns the error for a group whose stored state, as the journal names it, is missing, while a
+  /// different state of that group exists. Without this error, the replica would begin empty, and
+  /// delete the other state as a leftover.
   private static DamageException replaced(Stored stored) {
     return new DamageException(
         ("the journal names a state in %s that is missing, and its group has another one. So the"

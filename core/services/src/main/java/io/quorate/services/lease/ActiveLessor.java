@@ -49,13 +49,13 @@ final class ActiveLessor {
   private static final class Lease {
     final long id;
 
-    /// The granted TTL, but at least the minimum.
+    /// The granted TTL in seconds, raised to the minimum TTL if it is shorter.
     final long ttlSeconds;
 
     /// A sequence number that orders leases with equal deadlines by age.
     final long order;
 
-    /// When the lease expires, and when to check it next.
+    /// The time at which the lease expires. The next field is the time at which it is next checked.
     long deadline;
 
     long due;
@@ -184,8 +184,8 @@ final class ActiveLessor {
   void onGranted(long id, long ttlSeconds) {
     var lease = new Lease(id, Math.max(ttlSeconds, minTtlSeconds(node.timing())), nextOrder++);
     leases.put(id, lease);
-    // The lease gets at least one tick, because its holder may have been waiting for a new lessor,
-    // and needs some time to renew.
+    // However much of its TTL a long lease has used, it gets at least one tick of the lease clock.
+    // Its holder may have been waiting for a new lessor, and needs some time to renew.
     long left = Math.max(lease.ttlSeconds - store.leases().usedSeconds(id), LeaseTime.TICK_SECONDS);
     expireIn(lease, Math.min(left, lease.ttlSeconds));
     sleep();

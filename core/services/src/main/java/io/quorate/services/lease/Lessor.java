@@ -105,7 +105,9 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
     if (ownLeadership == null) {
       return;
     } else if (store.following().phase().isClosed()) {
-      end(); // the followed etcd expires the leases; each gets its full TTL when the group opens
+      // While the group follows an etcd, that etcd expires the leases. Each lease gets its full TTL
+      // when the group opens for clients.
+      end();
       return;
     } else if (active != null && active.isCurrent()) {
       return;

@@ -143,9 +143,10 @@ final class JoinService implements Join.Handler {
     if (isHere) {
       withOtherDisk.add(entry.id());
     }
-    // The advice names the member by its id, unless the member already has its role in all groups.
-    // Before that, a node that has not seen this join request would mistake a replacement by name
-    // for the repetition of an unfinished replacement.
+    // The suggested `member replace` command names the member by its id, unless the member already
+    // has its role in all groups. Before that, the member may itself be an unfinished replacement.
+    // A node that has not seen this join request would then mistake a replacement by name for a
+    // repetition of that unfinished one.
     boolean isClear = !planner.nameOf(entry).isEmpty() && new Roles(plan).hasItsRole(entry.id());
     var name = isClear ? planner.nameOf(entry) : Long.toHexString(entry.id());
     return new Join.NotYet(

@@ -17,7 +17,8 @@ final class Margin {
   private final SortedMap<Long, NodeReport> reports;
   private final Set<Long> up;
 
-  /// The nodes whose replicas follow their leaders, in all groups that have a quorum.
+  /// The nodes that are not about to stop, and whose replicas keep up with their leaders in all
+  /// groups that have a quorum.
   private final Set<Long> inSync = new TreeSet<>();
 
   /// Evaluates the reports of the nodes against the voters of all groups.

@@ -274,7 +274,7 @@ final class MembersService {
       return NodeState.Stage.ADDED;
     }
     // Only a learner can lag here, because a voter gets its vote only after it has caught up.
-    // Whether a learner has caught up shows only in its own report.
+    // Whether a learner has caught up is known only from the learner's own report.
     var report = check.up().get(entry.id());
     boolean lags =
         seat.isLearner()

@@ -265,8 +265,8 @@ final class Steering {
       return false;
     } else if (isBlocked(group, plan, wanted)) {
       moving.remove(group.number());
-      // Only a voter that is down is reported here. A node that was added has to be started first,
-      // which the list of changes already shows.
+      // Only a voter that is down is reported as an obstacle here. A newly added node that has yet
+      // to be started is not, because the list of changes already shows that.
       var setbacks = group.replica().setbacks();
       setbacks.onEnd(Work.CHANGE);
       group.replica().voters().stream()

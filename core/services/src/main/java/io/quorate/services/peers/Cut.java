@@ -10,7 +10,7 @@ public final class Cut {
     BARRIER,
     /// Takes a snapshot, unless the replica holds one and has not changed since.
     TAKE,
-    /// Sends the snapshot in place of a report. No step follows.
+    /// Asks the replica to send its snapshot instead of a report. This is the last step.
     SEND
   }
 

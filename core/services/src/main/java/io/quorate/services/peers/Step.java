@@ -20,8 +20,8 @@ public sealed interface Step {
   /// Proposes a command until it meets no lock.
   record ProposeUnlocked(Bytes command) implements Step {}
 
-  /// Proposes a command until it meets no lock, but only while the transaction holds its
-  /// reservation.
+  /// Proposes a command again and again until it meets no lock, but only while the transaction
+  /// still holds the keys that it has reserved.
   record ProposeReserved(TransactionId id, Bytes command) implements Step {}
 
   /// Waits until the claims that other requests now have on the given keys have ended.
@@ -47,7 +47,7 @@ public sealed interface Step {
 
   /// A prepare that its coordinator has decided to commit.
   ///
-  /// @param isOverdue whether to commit it now if it is still held
+  /// @param isOverdue whether the participant should commit the prepare now, if it still holds it
   record Decided(TransactionId id, long position, boolean isOverdue) {}
 
   /// What a transaction holds in a group. The names are sent between nodes.

@@ -103,8 +103,8 @@ record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
     return loads.inZoneOf(from, staying) - loads.inZoneOf(to, staying);
   }
 
-  /// Whether the source has at least two replicas more than the target. The loads leave out the
-  /// moving group, so a difference of one in them is enough.
+  /// Whether the source node has at least two replicas more than the target node. The counts of
+  /// replicas leave out the moving group, so a difference of one between the counts is enough.
   private boolean hasMore(int group, long from, long to) {
     return group != ClusterPlan.DEFAULT_GROUP && loads.of(from) > loads.of(to);
   }

@@ -77,7 +77,7 @@ final class Disks {
                 || (group == ClusterPlan.DEFAULT_GROUP && sizeOf(group) == 0)));
   }
 
-  /// Whether a node has found that the image of a group does not fit.
+  /// Whether a node has reported that its disk has no room for a snapshot of the group.
   boolean hasRefused(int group, long node) {
     var space = spaces.get(node);
     return space != null

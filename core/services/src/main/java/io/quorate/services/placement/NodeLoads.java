@@ -67,8 +67,9 @@ public final class NodeLoads {
     return nodes.stream().filter(each -> plan.topology().zoneOf(each).equals(zone)).count();
   }
 
-  /// Scores how much a voter on a node does for a group's zone settings, given the other voters.
-  /// Being in one of the group's zones counts more than being the first voter in its leader zone.
+  /// Scores how well a voter on a node would meet a group's zone settings, given the group's other
+  /// voters. Being in one of the zones that the group allows scores higher than being the first
+  /// voter in its leader zone.
   int fitOf(long node, Collection<Long> beside, Zoning zoning) {
     var zone = plan.topology().zoneOf(node);
     boolean canLead = zoning.wantsLeaderIn(zone) && inZoneOf(node, beside) == 0;

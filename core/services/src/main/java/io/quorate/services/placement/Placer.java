@@ -138,7 +138,7 @@ public final class Placer {
       next.remove(next.stream().max(byDispensability(group, next, planned)).orElseThrow());
     }
     while (next.size() < wanted && addBest(group, next, planned)) {
-      // The body is empty, because `addBest` adds the voter.
+      // The loop body is empty, because `addBest` adds the voter.
     }
     boolean isShort = next.size() < wanted;
     // If there are too few substitutes, present voters stay. Only a voter whose node leaves the
@@ -189,7 +189,8 @@ public final class Placer {
     return reason == null ? present : planned;
   }
 
-  /// Whether the plan has taken a move back, and the group can still return to its former voters.
+  /// Whether the placer has reverted a move of the group, and the group can still return to its
+  /// former voters.
   private boolean isOnItsWayBack(int group, Set<Long> present, Set<Long> planned) {
     return view.takenBack.contains(group)
         && planned.size() == wantedVoters(group, planned.size())

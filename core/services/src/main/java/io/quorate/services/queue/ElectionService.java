@@ -121,8 +121,8 @@ final class ElectionService {
             .setKey(leader.getKey())
             .setValue(proclaim.getValue())
             .setLease(leader.getLease())
-            // Without a lease in the request, the key keeps its lease, or else it would outlive its
-            // leader.
+            // If the request names no lease, the key keeps its present lease. Otherwise the key
+            // would lose its lease, and outlive the leader that it stands for.
             .setIgnoreLease(leader.getLease() == 0);
     ifLeader(
         metadata,

@@ -114,7 +114,9 @@ final class QueueService {
     long wait = nanos(request.getWaitMillis());
     var place = new Place(request.getKey(), request.getCreated(), request.getRange(), wait, reply);
     if (wait == 0) {
-      place.read(true); // read the queue directly, because this node may not have the key yet
+      // Without a time to wait, the queue is read directly and no `LiveQueue` is used, because this
+      // node may not have the key yet.
+      place.read(true);
     } else {
       place.follow();
     }

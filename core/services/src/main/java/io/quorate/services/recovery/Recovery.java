@@ -167,8 +167,9 @@ final class Recovery {
     return !isOver;
   }
 
-  /// Takes a snapshot and restores it. The restore begins only after the snapshot's size is
-  /// measured, because that may take longer than a restore may go without data.
+  /// Takes a snapshot of the surviving replica, and restores it as a new group. The restore begins
+  /// only after the snapshot's size is measured, because measuring may take so long that a restore
+  /// without data would time out.
   private void takeSnapshot(KvStore store, List<Request.Txn> committed) {
     if (isOver || survivor.group().isStopped()) {
       fail(GONE);

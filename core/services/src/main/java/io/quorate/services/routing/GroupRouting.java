@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Passes each call to the group that its metadata name. For a user with a home group, `default`
-/// means that group.
+/// Passes each call to the group that its metadata name. For a tenant's user, `default` means the
+/// tenant's own group.
 public final class GroupRouting {
   private final Node<Outcome> node;
   private final GroupRegistry groups;

@@ -13,8 +13,8 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 
-/// Chooses the node that serves a call: this one, unless it lacks a fit replica that the call
-/// needs.
+/// Chooses the node that serves a call: this one, unless the call needs a replica that this node
+/// lacks or that is unavailable here.
 public final class ReplicaRouting {
   /// The group number that stands for a name that this node does not know. No real group has this
   /// number.

@@ -126,8 +126,9 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Like [#aboutReplica], except for the calls of a user about its home group. These may be
-  /// forwarded, because that user's clients expect to find the home group on every node.
+  /// Like [#aboutReplica], except for the calls of a tenant's user about the tenant's own group
+  /// (its home group). These may be forwarded, because that user's clients expect to find the group
+  /// on every node.
   public ApiMethod<Q> aboutReplicaUnlessAtHome() {
     isAboutReplica =
         metadata -> !GroupDirectory.meansHome(metadata.groupName(), metadata.caller().home());
@@ -173,8 +174,9 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Lets calls count as slow although by default they would not. This is for a method of the
-  /// cluster, or a stream whose service times its requests.
+  /// Lets the method's calls be counted and logged as slow. This is for methods that are not timed
+  /// by default: those that concern the whole cluster, and streams whose service times each
+  /// request.
   public ApiMethod<Q> timed() {
     isTimed = true;
     return this;

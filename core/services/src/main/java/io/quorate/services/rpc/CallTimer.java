@@ -10,8 +10,8 @@ public final class CallTimer {
   /// The timer for calls that are not timed. It never runs.
   public static final CallTimer NONE = new CallTimer(() -> 0, SlowCalls.Thresholds.NEVER);
 
-  /// The divisor that defines the start of a call in which phases are not recorded. A phase that
-  /// ends within the lower slow-call threshold, divided by this number, of the call's start is
+  /// The divisor that sets how long a call runs before its phases are recorded. That time is the
+  /// lower of the slow-call thresholds, divided by this number. A phase that ends earlier is
   /// counted as [Phase#OTHER], so that a fast call needs no array of phases.
   private static final int UNRECORDED_PART = 20;
 

@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 
 /// The client of one call, as the node has checked it.
 public interface Caller {
-  /// A client that has not passed the authorizer. Its commands fail once the cluster has had users.
+  /// The caller of a call that has not passed the authorizer. Its commands are anonymous, so they
+  /// fail once the cluster has had users.
   Caller UNCHECKED = new FixedCaller(Authority.ANONYMOUS);
 
   /// The caller that stands for the node itself.
@@ -18,7 +19,8 @@ public interface Caller {
   /// Returns what the last check of the caller's rights has allowed.
   Permit permit();
 
-  /// The group that `default` stands for in this call, as in [User#home].
+  /// The group that `default` stands for in this call, which for a tenant's user is the tenant's
+  /// own group: see [User#home].
   int home();
 
   /// Counts the memory that the call makes the node hold.

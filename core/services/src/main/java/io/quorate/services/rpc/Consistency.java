@@ -84,7 +84,7 @@ public record Consistency(Level level, long minRevision, long maxStalenessNanos)
         return value;
       }
     } catch (NumberFormatException e) {
-      // The exception below reports the malformed number.
+      // This exception is ignored, because the one thrown below reports the malformed number.
     }
     throw new IllegalArgumentException(
         "%s must be a whole number from 0 to %s, not \"%s\"".formatted(key, most, text));

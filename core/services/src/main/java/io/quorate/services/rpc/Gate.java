@@ -37,7 +37,8 @@ public final class Gate {
   /// loop, because a late renewal may let a lease expire.
   private final FairQueue<Waiting> renewals = new FairQueue<>();
 
-  /// For each connection, the number of [billed][#bill] calls that have not had their turn.
+  /// For each connection, the number of calls whose cost is [charged afterwards][#bill], and for
+  /// which the connection has yet to wait its turn.
   private final Map<Charge, Integer> debts = new LinkedHashMap<>();
 
   private String lastGroup = "";

@@ -18,8 +18,8 @@ public interface Right<Q> {
   Right<Object> ROOT = _ -> Demand.ROOT;
   Right<Object> ROOT_READS = _ -> Demand.ROOT.checked();
 
-  /// Requires `root`, or the administrator of a tenant. The service keeps the latter within its
-  /// tenant.
+  /// Requires `root`, or the administrator of a tenant. The service itself restricts such an
+  /// administrator to its own tenant.
   Right<Object> ADMINISTRATOR = _ -> Demand.ofUser(User::isAdministrator);
 
   Right<Object> ADMINISTRATOR_READS = _ -> Demand.ofUser(User::isAdministrator).checked();

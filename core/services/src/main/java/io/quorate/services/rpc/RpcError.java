@@ -47,7 +47,8 @@ public record RpcError(Code code, String text, @Nullable Failure reason) {
             .formatted(name));
   }
 
-  /// The error of a call without a result.
+  /// Returns the error for a call that has failed without a result from the store, for example
+  /// because the group has no leader.
   public static RpcError of(CallFailure why) {
     return switch (why) {
       case TOO_MANY_REQUESTS -> of(Failure.TOO_MANY_REQUESTS);

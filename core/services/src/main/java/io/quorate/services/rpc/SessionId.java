@@ -36,7 +36,7 @@ public record SessionId(long origin, long group, long number) {
           return id;
         }
       } catch (NumberFormatException e) {
-        // The exception below reports the malformed id.
+        // This exception is ignored, because the one thrown below reports the malformed id.
       }
     }
     throw new IllegalArgumentException("\"%s\" is not the id of a session".formatted(text));

@@ -41,7 +41,8 @@ public final class Quota {
   private static final int SLACK_PART = 8;
   private static final long MIN_SLACK_BYTES = 4 << 20;
 
-  /// The maximum number of writes that wait for the writes in flight.
+  /// The maximum number of writes that may wait near the quota until the writes in flight are
+  /// applied.
   private static final int MAX_WAITING = 10_000;
 
   /// A write that the quota has admitted, or has yet to admit.

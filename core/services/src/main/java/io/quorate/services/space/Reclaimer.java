@@ -20,7 +20,8 @@ public final class Reclaimer {
   /// as long as the rewrite took, so that clients keep most of the disk's bandwidth.
   private static final int REST = 4;
 
-  /// On a disk without room for replicas, the tolerated dead space is divided by this number.
+  /// The divisor by which the tolerated dead space shrinks when the disk has no room left for
+  /// replicas.
   private static final int CROWDED_PART = 16;
 
   private final Node<?> node;

@@ -68,7 +68,8 @@ public final class RateLimits {
     return limits.isEmpty() ? null : limits.get(followed.resolve(named, caller.home()));
   }
 
-  @SuppressWarnings("ReferenceEquality") // each change makes a new directory object
+  // identity is enough, because each change makes a new directory object
+  @SuppressWarnings("ReferenceEquality")
   private void follow() {
     if (directory.get() == followed) {
       return;

@@ -54,7 +54,7 @@ final class Throttle {
   private final Runnable refresh;
   private final FairQueue<Waiting> queue = new FairQueue<>();
 
-  /// The number of entries in the queue whose calls have not been refused.
+  /// The number of entries in the queue whose calls are still waiting, and have not been refused.
   private int live;
 
   private long perSecond;

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// compacted history. [ReplicaHashes] sets the pace. A voter that gives no hash, for example
 /// because it is down, is left out for that piece.
 public final class CorruptionCheck {
-  /// The member id of an alarm if it is unknown which node is corrupt (etcd-M9).
+  /// The member id that a `CORRUPT` alarm carries if it is unknown which node is corrupt (etcd-M9).
   static final long UNKNOWN_MEMBER = 0;
 
   /// How long the leader waits for the hashes of a piece.
@@ -154,9 +154,9 @@ public final class CorruptionCheck {
                 () -> new Round(firstPiece(), 1, () -> done.after(0)).begin()));
   }
 
-  /// The piece with which a check begins or continues. While the group follows an etcd, the check
-  /// ends at the last complete revision, because replicas may have different parts of the newest
-  /// one.
+  /// Returns the piece (a bounded part of the store) with which a check begins or continues. While
+  /// the group follows an etcd, the check ends at the last complete revision, because replicas may
+  /// have different parts of the newest one.
   private Piece firstPiece() {
     var following = store.following();
     long last =

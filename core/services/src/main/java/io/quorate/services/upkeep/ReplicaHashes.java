@@ -17,12 +17,13 @@ import java.util.function.Consumer;
 /// wait for the end of that rest. The rests of all groups add up. So the checks take a fixed share
 /// of the time of one reader, however large and however many the groups are.
 public final class ReplicaHashes {
-  /// The factor for the pause after hashing a piece: the node rests this many times as long as the
-  /// piece has taken.
+  /// The factor for the pause after hashing one part of a store: the node rests this many times as
+  /// long as the hashing has taken.
   private static final int REST = 24;
 
-  /// The most time that is counted for one piece. A piece that takes longer has met a stall, which
-  /// should not delay the checks for hours.
+  /// The longest hashing time that is counted for one part of a store when the following pause is
+  /// computed. Hashing that takes longer has met a stall, which should not delay the checks for
+  /// hours.
   private static final long MAX_PIECE_NANOS = 1_000_000_000;
 
   private final Scheduler node;

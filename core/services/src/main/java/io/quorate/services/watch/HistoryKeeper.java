@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// Held history takes disk space, so it is released when one of the three limits below, or a limit
 /// of [HeldStates], is reached. A watcher that still needs it then ends as compacted.
 final class HistoryKeeper {
-  /// For how many seconds in total a watcher's client may be not ready while the watcher is behind.
-  /// The time that the node itself takes does not count.
+  /// The maximum total number of seconds for which a watcher's client may fail to read its
+  /// responses while history is kept for that watcher. The time that the node itself takes does not
+  /// count.
   static final int MAX_STALLED_SECONDS = 60;
 
   /// How long the history before one compaction is held at most.
@@ -74,8 +75,8 @@ final class HistoryKeeper {
   }
 
   /// Holds the history that a coming compaction would remove, if a watcher that is behind needs it.
-  /// That includes a watcher at the compacted revision itself, which would lose its previous
-  /// values.
+  /// That includes a watcher whose next revision is the compacted revision itself, because the
+  /// events of that revision would lose their previous values.
   void beforeCompaction(long revision) {
     boolean isHeld = !holds.isEmpty() && revision <= holds.getLast().history.newest();
     var history = isHeld || revision < lowestNeeded() ? null : store.reads().holdHistory();

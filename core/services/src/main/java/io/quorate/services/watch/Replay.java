@@ -24,8 +24,8 @@ final class Replay implements HeldHistory.Walk {
   /// The limit on the total size of the events in all batches of one pass over the history.
   private static final long MAX_TOTAL_BYTES = 4 << 20;
 
-  /// Once a watcher has got previous values of this size, its further events of that revision have
-  /// none.
+  /// The limit on the total size of the previous values that a watcher gets for one revision. Its
+  /// further events of that revision carry no previous value.
   private static final long MAX_PREVIOUS_BYTES = 16 << 20;
 
   /// The maximum number of changes that one pass over the history looks at.
@@ -48,7 +48,7 @@ final class Replay implements HeldHistory.Walk {
     /// The next revision for the watcher after this batch.
     long next;
 
-    /// The lane that the revision `next` is known to need.
+    /// The [Lane] that a replay of the revision `next` is known to need.
     Lane lane = Lane.SHORT;
 
     /// Whether the events of the revision `next` are too large to be ever sent.
@@ -101,7 +101,8 @@ final class Replay implements HeldHistory.Walk {
       }
     }
 
-    /// Drops the events of a revision, with which the watcher continues in another pass.
+    /// Drops the batch's events of a revision. The watcher gets that revision in another pass over
+    /// the history, in the lane `needed`.
     private void cut(long revision, Lane needed) {
       enter(revision);
       events.subList(earlierEvents, events.size()).clear();
@@ -127,7 +128,7 @@ final class Replay implements HeldHistory.Walk {
   private final Lane lane;
   private final long maxPackedBytes;
 
-  /// The batches that the current revision has filled.
+  /// The batches that have become full during the current revision.
   private final List<Batch> full = new ArrayList<>();
 
   /// The packer of the current revision.
@@ -220,7 +221,8 @@ final class Replay implements HeldHistory.Walk {
     full.clear();
   }
 
-  /// Ends the pass before the current revision, which has too many changes.
+  /// Ends this pass over the history just before the current revision, because that revision has
+  /// too many changes for this [Lane].
   private void giveUpRevision() {
     for (var part : batches) {
       boolean isDone = part.isCut || (part.isFull() && part.lastRevision < current);
@@ -286,9 +288,9 @@ final class Replay implements HeldHistory.Walk {
     }
   }
 
-  /// Whether the packed events exceed their room. In [Lane#LARGE], this is never true for the last
-  /// remaining watcher. So each pass in that lane makes progress: it either completes the revision
-  /// for a watcher, or ends a watch.
+  /// Whether the encoded events in the [EventPacker] exceed their memory limit. In [Lane#LARGE],
+  /// this is never true for the last remaining watcher. So each pass in that lane makes progress:
+  /// it either completes the revision for a watcher, or ends a watch.
   private boolean lacksRoom() {
     return lane == Lane.LARGE
         ? packer.bytes() > maxPackedBytes && packer.lists() > 1

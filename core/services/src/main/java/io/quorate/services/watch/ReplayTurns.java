@@ -24,7 +24,8 @@ public final class ReplayTurns {
   /// Returns the [Turn] that a group must hold to run a replay in the given lane.
   Turn of(Lane lane) {
     return switch (lane) {
-      case SHORT -> new Turn(); // not shared, because the reader runs one step at a time anyway
+      // Short replays need no shared turn, because the reader runs one step at a time anyway.
+      case SHORT -> new Turn();
       case LONG -> ofLong;
       case LARGE -> ofLarge;
     };

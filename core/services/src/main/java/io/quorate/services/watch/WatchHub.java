@@ -23,10 +23,11 @@ import java.util.function.Predicate;
 /// Sends each change to the watchers of its key, exactly once and in order.
 ///
 /// A *synced* watcher gets the changes of a turn of the node loop at the end of that turn, or
-/// together with later ones if its client has to wait at the gate. A watcher that starts at an old
-/// revision, or whose client does not keep up, is *unsynced*: only its next revision is stored, and
-/// the missed events are replayed from the history as fast as the client reads. During a short
-/// replay, new changes are recorded, so that the watcher can become synced without a gap.
+/// together with later ones if its client has to wait for its share of the loop's time. A watcher
+/// that starts at an old revision, or whose client does not keep up, is *unsynced*: only its next
+/// revision is stored, and the missed events are replayed from the history as fast as the client
+/// reads. During a short replay, new changes are recorded, so that the watcher can become synced
+/// without a gap.
 ///
 /// A hub is used only on the node's loop.
 public final class WatchHub {
@@ -45,9 +46,10 @@ public final class WatchHub {
   /// The heap use of a watcher's reference to an event. The watchers of a change share one event.
   private static final int REFERENCE_BYTES = 8;
 
-  /// The lowest value of the size limit for a watcher's events of one revision. It leaves room for
-  /// the keys beside all previous values of a revision. A heap of 128 MiB holds these events three
-  /// times: packed, as a response, and in an earlier response that is not read yet.
+  /// The lower bound of the limit on the size of one revision's events for a watcher. It leaves
+  /// room for the keys in addition to the most previous values that a watcher gets for one
+  /// revision. A heap of 128 MiB holds these events three times: packed, as a response, and in an
+  /// earlier response that is not read yet.
   private static final long MIN_REVISION_BYTES = 24 << 20;
 
   /// The maximum number of events that one write may give all its watchers together for them to be
@@ -164,8 +166,8 @@ public final class WatchHub {
     replay();
   }
 
-  /// Sends the pending events of those watchers whose clients have their turn at the gate, and
-  /// sends the remaining events later. So a write with many watchers does not hold up other
+  /// Sends the pending events of those watchers whose clients have their turn on the node loop now,
+  /// and sends the remaining events later. So a write with many watchers does not hold up other
   /// callers.
   public void flushInTurns() {
     if (!all.isEmpty()) {
@@ -329,7 +331,7 @@ public final class WatchHub {
 
     @Override
     public void beforeCompaction(long revision) {
-      flushPending(); // flushing first shows which watchers fall behind
+      flushPending(); // sending the pending events first reveals which watchers fall behind
       keeper.beforeCompaction(revision);
     }
 
@@ -374,8 +376,9 @@ public final class WatchHub {
 
   // The methods below let unsynced watchers catch up by replaying the history.
 
-  /// Records that the changes from a revision on are neither sent directly nor added to the
-  /// recording. The watchers that these changes may concern read them from the history instead.
+  /// Records that the changes from a revision on are neither sent directly nor recorded for a
+  /// replay that is under way. The watchers that these changes may concern read them from the
+  /// history instead.
   private void readBack(long from, Predicate<KeyRange> concerns) {
     flush();
     var concerned = all.stream().filter(each -> concerns.test(each.filter().keys())).toList();
@@ -454,8 +457,9 @@ public final class WatchHub {
   }
 
   private void onReplayed(ReplayQueue queue, Replay round, boolean isComplete) {
-    // The recorded changes are also pending for the synced watchers. Those watchers get them first,
-    // before the replayed watchers get them from the recording.
+    // The changes that were recorded during the replay are also pending for the synced watchers.
+    // They are sent to those watchers first, before the replayed watchers get them from the
+    // recording.
     flush();
     for (var part : round.batches()) {
       var watcher = part.watcher;
@@ -472,8 +476,8 @@ public final class WatchHub {
     if (queue.lane() == Lane.SHORT) {
       recording.end();
     }
-    // The queue is released only here, because a replay that began during the code above would have
-    // no recording.
+    // The queue is released only here. Otherwise its next replay could begin during the code above,
+    // and would run without a recording of the changes that are applied meanwhile.
     queue.end();
     replay();
   }

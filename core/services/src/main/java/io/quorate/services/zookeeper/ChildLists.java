@@ -55,7 +55,7 @@ final class ChildLists {
       long pzxid = old.pzxid();
       for (var change : changes) {
         if (change.pzxid() <= old.pzxid()) {
-          continue; // the scan has already seen this change
+          continue; // the scan that produced the list has already seen this change
         } else if (change.pzxidBefore() != pzxid) {
           list = null;
           return;

@@ -4,8 +4,9 @@ import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.RpcError;
 
-/// Why a node closes a connection. The client only sees the end, so the reason goes to the log of
-/// the node that it has connected to. `CANCELLED` marks the reasons that are not worth a log line.
+/// The reasons why a node closes the connection of a ZooKeeper client. The client sees only that
+/// the connection ends, so the reason goes to the log of the node that the client has connected to.
+/// The status code `CANCELLED` marks the reasons that are not worth a log line.
 final class Closing {
   static final RpcError MALFORMED =
       of(Code.INVALID_ARGUMENT, "the client has sent a malformed frame");

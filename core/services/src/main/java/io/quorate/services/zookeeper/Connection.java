@@ -74,8 +74,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final StepTimer timer;
   private final RequestAudit audit;
 
-  /// A login result that is handled after the requests in the inbox. No further request is taken
-  /// until then.
+  /// The result of a login (by SASL or certificate) that waits until the requests in the inbox are
+  /// processed. No further request is read until then.
   private @Nullable LoginResult loginResult;
 
   /// The id of the session; 0 before the first frame.
@@ -366,9 +366,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void onAccepted() {
     isAccepting = false;
     isStepping = false;
-    // Writes are delayed if requests have arrived before the reply to a reconnect. A pending login
-    // result counts as such a request, because requests may be waiting behind the login result of a
-    // certificate.
+    // Writes are delayed if requests have arrived before the reply to a reconnect was sent, because
+    // the client may have given up this connection. A pending login result counts as such a
+    // request, because requests may be queued behind the result of a login by certificate.
     if (!hasOpenedSession && (!inbox.isEmpty() || loginResult != null)) {
       writesWaitUntil = served.node().now() + EARLY_WRITE_NANOS;
     }
@@ -438,7 +438,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     var admitted =
         commands.orClose(outcome -> {
           if (outcome instanceof Outcome.Failed(var why) && why == Failure.NO_SPACE) {
-            // The deletes among the writes still work without space.
+            // The writes are proposed even without space, because the deletes among them still
+            // work.
             propose(packets, false, written);
           } else {
             written.onResult(outcome);

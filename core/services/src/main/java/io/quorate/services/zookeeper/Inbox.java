@@ -27,7 +27,8 @@ final class Inbox {
   private final Charge charge;
   private long bytes;
 
-  /// The number of frames at the front of the inbox that an earlier step has put back unanswered.
+  /// The number of requests at the front of the inbox that were taken for processing earlier, and
+  /// were put back unanswered.
   private int putBack;
 
   private int repeated;
@@ -99,7 +100,8 @@ final class Inbox {
     return rate == 0 ? most : Math.clamp(rate / 10, 1, most);
   }
 
-  /// How many requests at the beginning of the last step have been in a step before.
+  /// How many of the requests that were last taken from the inbox had been taken and put back
+  /// before. They are the first ones among those requests.
   int repeated() {
     return repeated;
   }

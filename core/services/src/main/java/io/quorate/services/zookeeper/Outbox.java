@@ -69,7 +69,8 @@ final class Outbox {
     return replies.length() <= Prices.SMALL_RESPONSE_BYTES || charge.hasRoom(replies.length());
   }
 
-  /// Whether the client has read nothing for this time, although frames wait.
+  /// Whether the client has read nothing for longer than `nanos`, although frames are waiting for
+  /// it.
   boolean isStalledFor(long nanos) {
     return stalledSince.isPresent() && clock.getAsLong() - stalledSince.getAsLong() > nanos;
   }

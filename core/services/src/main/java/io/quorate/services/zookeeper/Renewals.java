@@ -20,10 +20,10 @@ final class Renewals {
   private static final long MILLISECOND = 1_000_000;
   private static final long INTERVAL_NANOS = 1_000 * MILLISECOND;
 
-  /// The time that is added to a third of the session timeout (T/3) to get the window after a
-  /// renewal in which the node may send. An idle client pings T/3 after its last request. The last
-  /// renewal may be one renewal interval older than that request, and half a second remains for the
-  /// ping's transit.
+  /// After a renewal of the session's lease, the node may send for a third of the session timeout
+  /// (T/3) plus this time. An idle client pings T/3 after its last request. The last renewal may be
+  /// one renewal interval older than that request, and half a second remains for the ping's
+  /// transit.
   private static final long GRACE_NANOS = 1_500 * MILLISECOND;
 
   private final ServedGroup served;
@@ -33,7 +33,8 @@ final class Renewals {
   private final Runnable onConfirmed;
   private final Consumer<RpcError> onFailed;
 
-  /// When the last renewal began, and the last confirmed one.
+  /// The time at which the last renewal began. The next field is the time at which the last
+  /// confirmed renewal began.
   private long began;
 
   private long confirmed;

@@ -30,7 +30,7 @@ final class WatchTable {
   static final class Link {
     private final TreeChange.@Nullable Event event;
 
-    /// The size of this change and all earlier ones.
+    /// The total size of this change and of all earlier changes in the list.
     private final long totalBytes;
 
     private @Nullable Link next;

@@ -157,7 +157,8 @@ final class Watches {
     table.resume(this);
   }
 
-  /// Closes the connection, because the table has stopped keeping changes for it.
+  /// Closes the connection, because the [WatchTable] has stopped keeping the changes that occur
+  /// while the connection's events are paused.
   void onOverflow() {
     client.close(Closing.SLOW_READ);
   }

@@ -49,7 +49,7 @@ final class CompactionPurger extends BackgroundJob {
   /// The result of one step of the purge.
   ///
   /// @param versions how many versions the step has deleted
-  /// @param keptBytes the counted size of the deletions that the step has kept
+  /// @param keptBytes the size, as counted for the quota, of the tombstones that the step has kept
   private record Step(PurgeProgress now, Batch batch, int versions, long keptBytes) {}
 
   /// Records that the purge for `compaction` has reached the pending delete with the revision
@@ -180,8 +180,9 @@ final class CompactionPurger extends BackgroundJob {
     return purgedVersions + deletes.discardedVersions();
   }
 
-  /// The counted size of the deletions at the compacted revision, which stay until the next
-  /// compaction. The result is 0 until the purge has found them all, and after a restart.
+  /// The size, as counted for the quota, of the tombstones at the compacted revision, which stay
+  /// until the next compaction. The result is 0 until the purge has found them all, and after a
+  /// restart.
   long keptDeletionBytes() {
     return isDone() ? keptBytes : 0;
   }
@@ -197,8 +198,8 @@ final class CompactionPurger extends BackgroundJob {
     runWaiters();
   }
 
-  /// Takes one step of the walk. It deletes the versions that the next changes have superseded, and
-  /// the tombstones that are older than the compaction (etcd-93).
+  /// Takes one step of the purge's walk over the changes. It deletes the versions that the next
+  /// changes have superseded, and the tombstones that are older than the compaction (etcd-93).
   private Step step(Engine in, PurgeProgress from, long maxBytes) {
     long kept = 0;
     var discarded = new TreeMap<Bytes, Version>();
@@ -218,7 +219,8 @@ final class CompactionPurger extends BackgroundJob {
           && valueBytes < STEP_VALUE_BYTES) {
         looked++;
         if (changes.isKnownCreation() && Layout.mod(changes.key()) < from.target()) {
-          changes.next(); // a creation leaves nothing to discard: see findDiscarded
+          // a change that created its key leaves nothing to discard: see findDiscarded
+          changes.next();
           continue;
         }
         var change = ChangeHead.at(changes, index);
@@ -249,8 +251,9 @@ final class CompactionPurger extends BackgroundJob {
     return new Step(now, batch, discarded.size(), kept);
   }
 
-  /// The start of the walk for a compaction. It includes the revision of the previous compaction,
-  /// because the deletions of that revision were kept.
+  /// Returns the position at which the purge for a compaction starts to walk over the changes. The
+  /// walk includes the revision of the previous compaction, because the tombstones of that revision
+  /// were kept.
   private static PurgeProgress next(PurgeProgress before, long target) {
     return new PurgeProgress(before.done(), target, Math.max(before.done(), 0), 0);
   }

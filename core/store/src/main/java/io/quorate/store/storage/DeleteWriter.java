@@ -43,7 +43,7 @@ public final class DeleteWriter extends BackgroundJob {
   private final LongSupplier featureLevel;
   private final IntConsumer onCounted;
 
-  /// The actions to run after the next slice.
+  /// The actions to run after the next [DeleteSlice] is written.
   private final List<Runnable> waiters = new ArrayList<>();
 
   private Runnable onDeleteWritten = () -> {};
@@ -162,7 +162,8 @@ public final class DeleteWriter extends BackgroundJob {
     resume();
   }
 
-  /// How many versions the slices of compacted deletes have removed.
+  /// The number of old versions that were removed on behalf of pending deletes which a compaction
+  /// had already discarded.
   public long discardedVersions() {
     return discardedVersions;
   }
@@ -216,8 +217,9 @@ public final class DeleteWriter extends BackgroundJob {
     return firstRevision() < space.compacted.getAsLong();
   }
 
-  /// Whether the disk has room for the next slice. At a low feature level, a command may be waiting
-  /// for the slices, and it blocks all later commands. The slices may then use the disk's reserve.
+  /// Whether the disk has room for the next [DeleteSlice]. At a low feature level, a command may be
+  /// waiting for the slices, and it blocks all later commands. In that case the slices may also use
+  /// the disk's reserve.
   private boolean hasRoom() {
     return space.disk.hasRoom() || (isHoldingCommand && space.disk.hasReserveLeft());
   }

@@ -39,12 +39,14 @@ import java.util.function.Supplier;
 /// The storage of one state of a store: its layers from memtable to engine, and the background jobs
 /// that maintain them.
 public final class Storage {
-  /// The minimum size at which a store is copied as engine files, in multiples of one append to a
-  /// value file. Copying the files needs a flush, which is not worthwhile for a smaller store.
+  /// The minimum size at which a store is copied to another replica in the form of the engine's own
+  /// files. It is given as a multiple of the size of one append to a value file. Copying the files
+  /// needs a flush, which is not worthwhile for a smaller store.
   private static final int MIN_EXPORTED_APPENDS = 16;
 
-  /// A store is copied as engine files only if their dead space is at most the size in use divided
-  /// by this number, because the receiver expects to need only the size in use.
+  /// The divisor that limits the dead space of a store that is copied to another replica as engine
+  /// files. The dead space may be at most the size in use divided by this number, because the
+  /// receiver expects to need only the size in use.
   private static final int DEAD_PART = 4;
 
   private final StorePorts ports;
@@ -107,7 +109,8 @@ public final class Storage {
         () -> {
           cacheLoader.tick();
           spanLoader.tick();
-          // tidying may have been waiting for disk space, or for another group's migration
+          // The engine's background work may have been waiting for disk space, or for the migration
+          // of another group.
           tidier.startIfNeeded();
         };
     this.disk = new StoreDisk(layers, worker, limits, space, deletes, purger, onTick);
@@ -196,8 +199,9 @@ public final class Storage {
     layers.memtables().active().putFeatureLevel(level);
   }
 
-  /// Starts to scan and load spans if any need it. This is called after reads and flushes, because
-  /// both may find spans that need a scan.
+  /// Starts the background jobs that scan and cache spans (key ranges with their counts of live
+  /// keys), if any span needs that. This is called after reads and flushes, because both may find
+  /// spans that need a scan.
   public void scanSpansIfNeeded() {
     spanScanner.startIfNeeded();
     spanLoader.startIfNeeded();

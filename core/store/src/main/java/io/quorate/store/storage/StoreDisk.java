@@ -134,8 +134,8 @@ public final class StoreDisk {
     onTick.run();
   }
 
-  /// The size of the deletions at the compacted revision, as far as it is known. They stay until
-  /// the next compaction.
+  /// The size of the tombstones at the compacted revision, as far as it is known. These tombstones
+  /// stay until the next compaction.
   public long keptDeletionBytes() {
     return purger.keptDeletionBytes();
   }

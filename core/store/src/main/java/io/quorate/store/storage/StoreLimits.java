@@ -66,19 +66,21 @@ public record StoreLimits(
         ValueLog.Sizes.DEFAULT);
   }
 
-  /// The number of keys in a new span. It is small enough that a short read can scan the spans at
-  /// both ends of a range.
+  /// The number of keys in a new span, which is a key range whose count of live keys the store
+  /// keeps in memory. The number is small enough that a short read can scan the spans at both ends
+  /// of its range.
   int spanKeys() {
     return Math.max(1, loopKeys / 8);
   }
 
-  /// The memory for the cached spans of all groups: by default, 1/32 of the heap.
+  /// The memory in which all groups together may cache the keys of scanned key ranges (spans): by
+  /// default, 1/32 of the heap.
   long spanCacheBytes() {
     return responseBytes / 4;
   }
 
-  /// The maximum work of a short read, counted in steps of a cursor. With the default limits, that
-  /// much work takes less than a millisecond.
+  /// The maximum work of a read that counts as short, measured in steps of an engine's cursor. With
+  /// the default limits, that much work takes less than a millisecond.
   public long shortReadSteps() {
     return 64L + loopKeys;
   }

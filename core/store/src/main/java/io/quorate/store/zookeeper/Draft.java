@@ -61,8 +61,9 @@ final class Draft extends TreeView {
     reportIfRestricted(path, znode);
   }
 
-  /// Reports a znode whose ACL restricts access. This is also called for a znode that loses its
-  /// ACL, because an import or an older version may have written that ACL without a report.
+  /// Reports to the observer if a znode's ACL restricts access. This is also called for the old ACL
+  /// of a znode that loses it, because an import or an older version may have written that ACL
+  /// without a report.
   void reportIfRestricted(Bytes path, Znode znode) {
     if (!znode.acl().equals(Acl.OPEN)
         && RestrictionScan.restricts(TreeKeys.stat(path), znode.acl())) {

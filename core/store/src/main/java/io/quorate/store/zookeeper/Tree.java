@@ -174,7 +174,8 @@ public final class Tree implements Subject.Digested {
     return connect(reconnect.session(), session.reconnected(nextHash), new Draft(writes));
   }
 
-  /// Commits a session with its new connection. The response is the encoded session.
+  /// Stores a session together with its new connection, and reports the reconnection. The response
+  /// is the encoded session.
   private Outcome connect(long id, TreeSession session, Draft draft) {
     draft.putSession(id, session);
     draft.report(new TreeChange.Reconnection(id, session.connection()));

@@ -62,11 +62,11 @@ public sealed interface TreeCommand extends Action.Writing {
       long session = in.u64();
       var passwordHash = in.bytes();
       if (in.remaining() == 0) {
-        // the log of version 0.5.0 has no separate hash of the secret
+        // Commands that version 0.5.0 has logged have no separate hash of the password's secret.
         return new Reconnect(session, passwordHash, passwordHash);
       }
       var secretHash = in.bytes();
-      in.u32(); // the connection number, which has no effect
+      in.u32(); // skips the connection number, which has no effect
       return new Reconnect(session, passwordHash, secretHash);
     }
 

@@ -34,11 +34,11 @@ public final class TreeKeys {
 
   private TreeKeys() {}
 
-  /// Returns the path or prefix towards whose size a key of the tree counts. A stat key counts
-  /// towards its parent's prefix, such as `/a/`, because it does not sort next to the other keys of
-  /// its znode.
+  /// Returns the path or prefix under which the size of a key is counted. A znode's stat key is
+  /// counted under its parent's prefix, such as `/a/`, because it does not sort next to the other
+  /// keys of its znode.
   ///
-  /// @param rest a key without its head, see [#HEADS]
+  /// @param rest a key without the leading bytes that mark its kind: see [#HEADS]
   public static Bytes countedFor(Bytes rest) {
     int slash = ZnodePaths.lastSlash(rest);
     return slash > 0 && rest.at(slash - 1) == '/' ? rest.slice(0, slash) : rest;

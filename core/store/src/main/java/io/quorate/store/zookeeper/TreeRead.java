@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param lastZxid the zxid of the connection's last reply
 /// @param packets the requests, each of which has an [Operation.Read]
 /// @param known earlier lists of children, by the path of their parent
-/// @param stepBytes once the replies have this size, the remaining requests wait for the next state
+/// @param stepBytes once the replies have this size, the remaining requests are left to a later
+///   read
 /// @param maxReplyBytes a larger reply is replaced by an error
 public record TreeRead(
     long session,

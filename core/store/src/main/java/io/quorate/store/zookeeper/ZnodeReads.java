@@ -51,8 +51,9 @@ final class ZnodeReads {
       if (packet.operation() instanceof Operation.GetChildren get
           && isOutdated(get.path())
           && read.keys() != null) {
-        // A read that declares its keys may run on the loop, where scans are not allowed. So it
-        // stops here and reports the outdated list, instead of scanning the children.
+        // A read that declares its keys may run on the node loop, where scans are not allowed. So
+        // if the cached list of children is outdated, the read stops here and reports that list,
+        // instead of scanning the children.
         outdated = read.known().get(get.path());
         break;
       }

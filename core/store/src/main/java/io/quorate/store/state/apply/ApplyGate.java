@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
 /// while data they need is being fetched from the engine, while a worker prepares a command that
 /// scans many keys, and in the few cases in which the [DeleteWriter] needs a delay.
 public final class ApplyGate {
-  /// How far the fetching of the data that the next batch of commands needs has come.
+  /// The progress of fetching the data that the next batch of commands needs.
   private Fetching fetching = Fetching.NOTHING;
 
   /// Whether a command of the batch scans ranges or the keys of leases, or reads a long key.
@@ -115,8 +115,8 @@ public final class ApplyGate {
     return hasRoom(next, ready) && canBeApplied(next, responseNeeded, ready);
   }
 
-  /// Whether a command can be applied on the loop. If it would scan too many keys, or look a long
-  /// key up, its preparation starts.
+  /// Whether a command can be applied on the node loop now. If it would scan too many keys or look
+  /// up a long key, this method starts to prepare it on a worker instead.
   private boolean canBeApplied(Bytes next, boolean responseNeeded, Runnable ready) {
     if (isPrepared() || !scansKeys) {
       return true;

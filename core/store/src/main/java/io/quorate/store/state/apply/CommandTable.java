@@ -28,9 +28,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All subjects of a store, and their commands by number.
+/// Lists all subjects of a store, and finds their commands by number. A *subject* is one part of
+/// the state, such as the keys or the leases, with the commands that change it.
 public final class CommandTable {
-  /// All subjects, in the order in which they are opened.
+  /// All subjects (the parts of the state, such as keys and leases), in the order in which they are
+  /// opened.
   static final List<Subject<?>> SUBJECTS =
       List.of(
           Alarms.SUBJECT,

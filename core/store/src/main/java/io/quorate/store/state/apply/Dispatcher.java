@@ -22,8 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Passes each command to its subject, if its sender, its session and the kind of the group allow
-/// it.
+/// Passes each command to its subject, which is the part of the state that the command changes, if
+/// the command's sender, its session and the kind of the group allow it.
 public final class Dispatcher {
   /// Observes the changes of keys that this node has proposed in its own name, such as the expiry
   /// of a lease.
@@ -97,7 +97,7 @@ public final class Dispatcher {
             () -> run(command, request));
   }
 
-  /// Applies a command, and adds the number of its revisions to the outcome.
+  /// Applies a command, and records in the outcome how many revisions the command has created.
   private Outcome run(Command command, @Nullable Object request) {
     long before = context.revision();
     var outcome = command.type().apply(context, request);
@@ -134,7 +134,8 @@ public final class Dispatcher {
     return isFollowing ? Failure.FOLLOWING : Failure.JUST_RESTORED;
   }
 
-  /// Writes the state of the subjects to `out`, so that replicas can be compared.
+  /// Writes the state of all subjects (the parts of the store, such as its leases) to `out`, so
+  /// that replicas can be compared.
   public void write(WireWriter out) {
     for (var subject : subjects) {
       if (subject instanceof Subject.Digested digested) {

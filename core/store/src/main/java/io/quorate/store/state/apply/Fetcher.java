@@ -153,7 +153,8 @@ public final class Fetcher {
   /// @return the cost of this work, as a number of scanned keys
   private long readAhead(EngineKeys from, ReadSet.Range range) {
     if (spans.hasMoreKeys(range.keys(), readAheadKeys)) {
-      return 1; // the command with this range will be prepared on a worker
+      // reading ahead is skipped, because a worker will prepare the command with this range anyway
+      return 1;
     }
     var found = new ArrayList<Found>();
     long work = 1;
@@ -195,7 +196,8 @@ public final class Fetcher {
     return versions;
   }
 
-  /// The state of one combined read. The worker uses it during a step, and the loop between steps.
+  /// The state of one read from the engine that serves several fetch requests together. The read
+  /// runs in steps: the worker uses this object during a step, and the node loop between steps.
   private final class Read {
     final ArrayDeque<ToLongFunction<EngineKeys>> scans = new ArrayDeque<>();
     final List<KeyToFetch> keys = new ArrayList<>();

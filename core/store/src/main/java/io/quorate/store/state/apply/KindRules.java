@@ -61,7 +61,8 @@ final class KindRules {
     };
   }
 
-  /// Deletes the keys of leases.
+  /// Deletes the keys that are attached to the given leases. In a ZooKeeper tree, this ends the
+  /// sessions of those leases.
   static Outcome endLeases(
       GroupKind kind, KvWrites writes, List<Long> leases, Consumer<TreeChange> observer) {
     return kind == GroupKind.TREE

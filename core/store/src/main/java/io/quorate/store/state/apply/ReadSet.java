@@ -46,7 +46,8 @@ public final class ReadSet implements Action.Reads {
   /// The number of commands whose reads have been added.
   private int commands;
 
-  /// Whether the command that is being added is a plain write, which a worker can prepare.
+  /// Whether the command that is being added is a put, a delete or a transaction of etcd's API,
+  /// which a worker can prepare.
   private boolean isKeyWrite;
 
   private boolean hasLongKey;
@@ -56,7 +57,7 @@ public final class ReadSet implements Action.Reads {
     this.observer = observer;
   }
 
-  /// The read set of some keys whose values are not in memory.
+  /// Returns a read set that fetches the values of the given keys.
   public static ReadSet values(LayeredKeys inMemory, List<Bytes> keys) {
     var readSet = new ReadSet(inMemory, null);
     keys.forEach(key -> readSet.fetch(key, true));
@@ -94,8 +95,8 @@ public final class ReadSet implements Action.Reads {
     return !ranges.isEmpty() || !leases.isEmpty();
   }
 
-  /// Whether a plain write reads a [long key][Layout#LONG_KEY_BYTES]. Such keys are not among the
-  /// [#keys], because no cache would keep them.
+  /// Whether a write to etcd's keys reads a [long key][Layout#LONG_KEY_BYTES]. Long keys are not
+  /// listed in [#keys], because no cache would keep them.
   boolean hasLongKey() {
     return hasLongKey;
   }
@@ -116,7 +117,7 @@ public final class ReadSet implements Action.Reads {
     return leases;
   }
 
-  /// The reads of transactions across groups that the commands check.
+  /// The ranges that transactions across groups have read, and that the commands have to check.
   List<SeenRange> seen() {
     return seen;
   }

@@ -33,8 +33,8 @@ final class BulkReader implements AutoCloseable {
 
   private FileCopies files;
 
-  /// A family of at least this size is loaded as sorted files. A smaller one is written as a batch,
-  /// so that a small group does not create files of its own.
+  /// A column family of at least this size is loaded into the engine as sorted files. A smaller one
+  /// is written as a batch, so that a small group does not create files of its own.
   private final int loadedBytes;
 
   private final PieceChain chain = new PieceChain();
@@ -53,7 +53,7 @@ final class BulkReader implements AutoCloseable {
   /// Creates a reader that writes the image to a new engine.
   ///
   /// @param directory the engine's directory, which must not exist yet
-  /// @param spans takes the spans of the image
+  /// @param spans takes the image's spans, which are key ranges with their counts of live keys
   BulkReader(Engines engines, String directory, ValueLog.Sizes sizes, SpanCopy.Reader spans) {
     this.engines = engines;
     this.directory = directory;
@@ -81,7 +81,8 @@ final class BulkReader implements AutoCloseable {
     return files.bufferedBytes() + (loader == null ? bytes : 0);
   }
 
-  /// The size in bytes of the received spans, which a store keeps only in memory.
+  /// The size in bytes of the received spans (key ranges with their counts of live keys), which a
+  /// store keeps only in memory.
   long spanBytes() {
     return spanBytes;
   }

@@ -19,7 +19,8 @@ import io.quorate.store.storage.mvcc.RevisionGap;
 import java.util.List;
 
 /// The format of an image that lists the changes of a store. It does not depend on how they are
-/// stored. Snapshot files contain it, and replicas exchange it until they use a [BulkImage].
+/// stored. Snapshot files contain it, and replicas exchange it where they cannot use a [BulkImage]
+/// yet.
 ///
 /// An image consists of pieces: see [PieceChain].
 ///

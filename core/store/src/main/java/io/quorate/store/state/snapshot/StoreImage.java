@@ -200,7 +200,8 @@ public final class StoreImage extends EngineImage {
     return true;
   }
 
-  /// The records of the subjects, in the order of an image.
+  /// Iterates over the stored records of leases, sessions, answers, transactions and users, in the
+  /// order in which an image lists them.
   private static final class Records {
     private final RecordType<Lease>.Scan leases;
     private final RecordType<SessionState>.Scan sessions;

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Fills a new engine with the pieces of an image, in the [ImageFormat] or as a [BulkImage].
 public final class StoreInstallation implements Installation, ImageReader.Sink {
-  /// A batch is written once it has the size of this many appends to a value file. Batches are that
-  /// large because each one needs an fsync.
+  /// The size at which a batch is written to the engine, as a multiple of the size of one append to
+  /// a value file. Batches are that large because each one needs an fsync.
   private static final int APPENDS = 4;
 
   private final Engines engines;
@@ -169,7 +169,8 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     countedBytes += version.countedBytes();
   }
 
-  /// The live version of a key before this change; null if the change created the key.
+  /// Returns the live version that a change supersedes in the engine. The result is null if the
+  /// change has created its key, or if the unwritten batch has an earlier change of that key.
   private @Nullable Version superseded(Bytes key, Version version) {
     return version.version() == 1 || changes.newest(key) != null
         ? null

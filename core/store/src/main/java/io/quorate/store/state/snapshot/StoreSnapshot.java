@@ -51,8 +51,8 @@ public final class StoreSnapshot {
   private long sent;
   private @Nullable Bytes at;
 
-  /// The bytes to send after those in [#at]: the beginning of the file, or the piece whose length
-  /// is being written.
+  /// The bytes to send next, once the buffer [#at] is used up. They are either the beginning of the
+  /// file, or the piece of the image whose length prefix is being written.
   private @Nullable Bytes following;
 
   private boolean reading;

@@ -28,8 +28,9 @@ public final class CacheShares {
     return large.contains(cache);
   }
 
-  /// Handles a cache that has evicted versions for lack of space. The cache gets a share of the
-  /// memory for large caches only if the share is large enough to justify reloading the cache.
+  /// Handles a cache that has evicted versions for lack of space, by giving it a share of the
+  /// memory for large caches. It gets that share only if the share is large enough to justify
+  /// reloading the cache.
   void onOverflow(LiveKeyCache cache) {
     for (var other : List.copyOf(large)) {
       if (!other.equals(cache) && other.fitsEasilyInto(small)) {

@@ -26,8 +26,9 @@ public final class VersionCacheLoader extends BackgroundJob {
   /// request.
   private static final long STEP_BYTES = 1 << 20;
 
-  /// Loading is postponed by this many ticks after an image is installed. A replica usually catches
-  /// up with its group in that time.
+  /// The number of ticks (about a second each) by which loading the cache is postponed after a
+  /// snapshot from another replica is installed. A replica usually catches up with its group in
+  /// that time.
   private static final int POSTPONED_TICKS = 5;
 
   /// The result of one step of loading.

@@ -55,7 +55,7 @@ final class VersionPage {
     return (hash << (2 * LENGTH_BITS)) | (keyLength << LENGTH_BITS);
   }
 
-  /// The total length of the records before an index.
+  /// The total length of the page's records before the given index.
   private static int bytesBefore(byte[] page, int index) {
     int bytes = 0;
     for (int i = 0; i < index; i++) {

@@ -51,8 +51,9 @@ public interface EngineView {
       return value();
     }
 
-    /// Whether the value is in a value file, and its pointer shows that the change created its key.
-    /// This needs no read of the file.
+    /// Whether the current entry is known to be a change that created its key. That is known if the
+    /// value is in a value file and its pointer is marked as a creation, so this method never reads
+    /// the file.
     default boolean isKnownCreation() {
       return false;
     }

@@ -49,7 +49,8 @@ public interface Folder {
     }
   }
 
-  /// [Fills][Extent#fill] each extent, and returns the heads. A disk may read them in parallel.
+  /// Reads several byte ranges of files. Each range's body goes into its own buffer (see
+  /// [Extent#fill]), and the heads are returned. An implementation may read the ranges in parallel.
   default List<Bytes> readAll(List<Extent> extents) {
     return extents.stream()
         .map(each -> each.fill(read(each.name, each.position, each.count()).asByteBuffer()))

@@ -18,7 +18,8 @@ public final class LimitedView implements EngineView {
   /// a block of its own.
   private static final int VALUE_STEPS = 16;
 
-  /// The number of bytes whose reading takes as long as one step of a cursor.
+  /// The number of bytes that count as one unit of a read's work. Reading them takes about as long
+  /// as one step of a cursor.
   private static final int STEP_BYTES = 512;
 
   /// Signals that a read has reached its limit of work, or was abandoned.
@@ -65,14 +66,16 @@ public final class LimitedView implements EngineView {
     return stepsLeft;
   }
 
-  /// Ends a read at once if it is going to need more keys than its limit allows.
+  /// Aborts the current read at once if it is going to need more keys than its limit of work
+  /// allows.
   public void expectKeys(long count, boolean withValues) {
     if (count > stepsLeft / (withValues ? 1 + VALUE_STEPS : 1)) {
       throw new ExceededException();
     }
   }
 
-  /// Ends a read at once if reading these values is going to exceed its limit.
+  /// Aborts the current read at once if reading the announced values would exceed its limit of
+  /// work.
   public void expectValues(long count, long bytes) {
     if (VALUE_STEPS * count + bytes / STEP_BYTES > stepsLeft) {
       throw new ExceededException();

@@ -58,7 +58,8 @@ public final class SharedEngine {
     }
   }
 
-  /// Sets an action that runs whenever a user is done, and the engine stays open.
+  /// Sets an action that runs whenever a user has finished with the engine and the engine stays
+  /// open.
   void afterEachUse(Runnable action) {
     afterEachUse = action;
   }

@@ -10,8 +10,8 @@ public final class Tidier extends BackgroundJob {
   public Tidier(SharedEngine engine, Worker storage) {
     this.engine = engine;
     this.storage = storage;
-    // Both a write and the end of a read may give the engine work to tidy, so the job checks after
-    // each use.
+    // Both a write and the end of a read may give the engine new background work, so this job
+    // checks for work after each use of the engine.
     engine.afterEachUse(this::startIfNeeded);
   }
 

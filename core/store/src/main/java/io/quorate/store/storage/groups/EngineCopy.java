@@ -20,8 +20,9 @@ final class EngineCopy {
   private int family;
   private Bytes next = Bytes.EMPTY;
 
-  /// The bytes that were written since the last step to keys that are not copied yet. The next step
-  /// copies that many bytes in addition, so that the migration ends under any load.
+  /// The number of bytes that were written, since the last step, to keys that are not copied yet.
+  /// The next step copies that many additional bytes, so that the copy catches up and ends under
+  /// any load.
   private long owedBytes;
 
   /// Begins a copy of `source` into `target`, which must be an empty engine.

@@ -20,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// The engine of one directory of a group. Its entries are in the shared engine until they are
 /// large, and then migrate to a separate engine. Its value files stay where they are.
 final class GroupEngine implements Engine {
-  /// The size of the entries is measured again each time the bytes written reach the size limit for
-  /// a migration divided by this number.
+  /// How often the size of a group's entries is measured. A new measurement is made whenever the
+  /// bytes written since the last one reach the size at which a group migrates to a separate
+  /// engine, divided by this number.
   private static final int MEASUREMENTS = 16;
 
-  /// A group migrates this many times sooner if it writes [long keys][Layout#LONG_KEY_BYTES],
+  /// The factor by which the bytes of [long keys][Layout#LONG_KEY_BYTES] are multiplied when
+  /// deciding whether a group is large enough to migrate to a separate engine. Long keys weigh more
   /// because they slow the reads and flushes of all groups in the shared engine.
   private static final int LONG_KEY_WEIGHT = 16;
 
@@ -43,7 +45,8 @@ final class GroupEngine implements Engine {
   /// The size of the entries if they are due to migrate to a separate engine; otherwise 0.
   private volatile long dueBytes;
 
-  /// Whether a crash has left migrated entries in the shared engine.
+  /// Whether a crash has left entries in the shared engine that were already migrated to the
+  /// separate engine.
   private volatile boolean hasRemains;
 
   /// Whether a migration has found damaged entries. If so, no further migration starts, because it
@@ -277,8 +280,8 @@ final class GroupEngine implements Engine {
     }
   }
 
-  /// Begins a bulk load of entries. No migration can be running then, because only the receiver of
-  /// an image loads entries, and it does no tidying meanwhile.
+  /// Begins a bulk load of entries. No migration to a separate engine can be running then, because
+  /// only the receiver of a snapshot loads entries, and it runs no background work meanwhile.
   @Override
   public Loader load(Family family) {
     require(migration == null, "entries are loaded into %s while it migrates", location);

@@ -28,8 +28,8 @@ public final class GroupEngines {
   public record Limits(long largeBytes, int stepBytes, int maxSeparate) {
     public static final Limits DEFAULT = new Limits(64 << 20, 2 << 20, 8);
 
-    /// Limits under which no group migrates. They are for work on the data of a node that is not
-    /// running.
+    /// Limits under which no group ever migrates to a separate engine. They are used for work on
+    /// the data of a node that is not running.
     static final Limits NO_MIGRATION = new Limits(Long.MAX_VALUE, 0, 0);
   }
 
@@ -158,7 +158,9 @@ public final class GroupEngines {
     withEngines.forEach(location -> partAt(location).mark(Bytes.EMPTY));
     var files = PartFolder.between(shared.folder(), from, to);
     if (!files.isEmpty() || !withEngines.isEmpty()) {
-      shared.sync(); // a crash must not bring back keys or markers whose files are deleted
+      // The removal is made durable first, because a crash must not bring back keys or directory
+      // markers whose files are deleted.
+      shared.sync();
       files.forEach(shared.folder()::delete);
       withEngines.forEach(separate::delete);
     }

@@ -102,8 +102,8 @@ final class Part extends PartView implements Engine {
     return shared.durable(prefix.concat(key));
   }
 
-  /// Defragments all directories of the group, because a crash may leave the dead space of an
-  /// earlier directory.
+  /// Defragments all directories of the group, not only this one, because a crash may have left the
+  /// dead space of an earlier directory behind.
   @Override
   public void defragment(Consumer<Optional<String>> done) {
     var ofGroup = Location.prefixOf(location.group());

@@ -21,7 +21,8 @@ final class PartFolder implements Folder {
     this.start = hex(prefix) + "-";
   }
 
-  /// The names of the files whose prefixes lie in a range.
+  /// Returns the names of the files in the shared folder whose key prefixes lie from `from`
+  /// (inclusive) to `to` (exclusive).
   static List<String> between(Folder shared, Bytes from, Bytes to) {
     return shared.list().stream()
         .filter(name -> name.compareTo(hex(from)) >= 0 && name.compareTo(hex(to)) < 0)

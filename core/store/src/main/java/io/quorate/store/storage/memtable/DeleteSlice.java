@@ -101,8 +101,9 @@ public final class DeleteSlice {
       batch.remove(Family.IDX, Layout.newest(escaped));
       newest.put(key, new Change(key, version, keyValue, null, old.version()));
     }
-    // A version from the delete's own revision is not discarded here, because the purge has yet to
-    // visit that version, in order to find the one that it replaced.
+    // A version that was written in the delete's own revision is not discarded here. The purge of
+    // compacted versions still has to visit that version, in order to find the older version that
+    // it replaced.
     if (isCompacted && old.version().mod() < delete.mod()) {
       discard(escaped, old.version(), isNewest);
     } else {

@@ -43,7 +43,8 @@ public final class Memtable {
   /// For each lease, the keys whose last change in this memtable attached them to that lease.
   private final TreeMap<Long, TreeMap<Bytes, Change>> attached = new TreeMap<>();
 
-  /// The changed records of the subjects, by key: see [RecordType].
+  /// The changed records other than client keys, such as leases and sessions, by their keys in the
+  /// engine: see [RecordType].
   private final Map<Bytes, ChangedRecord<?>> records = new LinkedHashMap<>();
 
   /// The large deletes that became pending while this memtable was active.

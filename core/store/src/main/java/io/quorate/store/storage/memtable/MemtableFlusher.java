@@ -67,8 +67,8 @@ public final class MemtableFlusher {
   private boolean dirty;
   private boolean flushRequested;
 
-  /// The counted size of the sealed memtable, until the storage worker adds it to the
-  /// `SpaceAccount`.
+  /// The size, as counted for the quota, of the memtable that is being flushed. It is kept here
+  /// until the storage worker adds it to the `SpaceAccount`.
   private volatile long sealedBytes;
 
   /// Whether a command is being applied. An observer may request a flush meanwhile, but a memtable
@@ -154,7 +154,8 @@ public final class MemtableFlusher {
     return begun > 0;
   }
 
-  /// The counted size of the versions that are not added to the `SpaceAccount` yet.
+  /// The size, as counted for the quota, of the versions in the memtables that have not been added
+  /// to the `SpaceAccount` yet.
   public long unflushedBytes() {
     return memtables.active().sum().countedBytes() + sealedBytes;
   }
@@ -290,8 +291,8 @@ public final class MemtableFlusher {
       if (waiter.memtable > number || (waiter.betweenEntries && !betweenEntries)) {
         return false;
       } else if (waiter.betweenEntries) {
-        // The waiters that need complete entries run first, because the other actions may start a
-        // flush that ends within an entry.
+        // The waiters that need an engine without a partly applied log entry run first, because the
+        // other waiters may start a flush that ends in the middle of an entry.
         due.addFirst(waiter);
       } else {
         due.addLast(waiter);

@@ -9,8 +9,8 @@ import io.quorate.store.storage.mvcc.MetaKey;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One kind of record that a subject stores beside the keys. A change goes to a memtable, so it
-/// becomes durable together with its command.
+/// One kind of record, such as a lease or a session, that the store keeps beside the clients' keys.
+/// A change of a record goes to a memtable, so it becomes durable together with its command.
 ///
 /// @param <V> the value of a record. It must be immutable, because it is encoded at the flush
 public final class RecordType<V> {

@@ -24,7 +24,7 @@ public record Change(
     return change;
   }
 
-  /// The live version before this revision; null if there was none.
+  /// Returns the key's live version just before the given revision; null if there was none.
   public @Nullable Version versionBefore(long revision) {
     var change = this;
     while (change.before != null && change.before.version.mod() >= revision) {

@@ -44,8 +44,8 @@ public class EngineKeys implements Keys {
     return pending;
   }
 
-  /// A view of the same stored keys in which this pending delete and all later ones have not
-  /// happened.
+  /// Returns a view of the same stored keys as they were before the given pending delete, so that
+  /// neither this delete nor any later one hides keys.
   protected EngineKeys before(PendingDelete delete) {
     return new EngineKeys(view, pending.before(delete));
   }
@@ -124,7 +124,8 @@ public class EngineKeys implements Keys {
   }
 
   /// Like [#walk] at the newest revision, but includes deleted keys whose history is not purged
-  /// yet. Other walks have to skip those entries, so this one shows the cost of a scan.
+  /// yet. Other walks have to step over those entries too, so this walk shows the real cost of a
+  /// scan.
   public Walk walkWithDeleted(KeyRange range) {
     return pending.markIn(new IndexWalk(range, NEWEST, true, view));
   }
@@ -325,8 +326,8 @@ public class EngineKeys implements Keys {
       return false;
     }
 
-    /// The last change up to the revision, for the key whose first entry the cursor is on. Leaves
-    /// the cursor on one of the key's entries, or after them.
+    /// Returns the last change, up to the walk's revision, of the current key. The cursor must be
+    /// on that key's first index entry, and is left on one of the key's entries or just after them.
     private @Nullable Version lastOf(Bytes entry, Bytes escaped) {
       if (Layout.isNewest(entry, escaped)) {
         var newest = Version.ofStored(cursor.value());

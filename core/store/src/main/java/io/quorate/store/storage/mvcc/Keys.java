@@ -67,7 +67,8 @@ public interface Keys {
   ///   of that version
   List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places);
 
-  /// Aborts a short read at once if reading these values would exceed its limit.
+  /// Announces that values of this number and total size are about to be read. A read with a limit
+  /// on its work is aborted at once if they would exceed that limit.
   default void expectValues(long count, long bytes) {}
 
   /// Iterates over all stored changes from a revision on, in order. The result may include changes

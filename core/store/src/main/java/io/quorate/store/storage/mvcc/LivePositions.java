@@ -16,7 +16,8 @@ public final class LivePositions implements AutoCloseable {
 
   private static final int STEP_KEYS = 64;
 
-  /// With more slices than this, the scans would cost as much as the seeks, so no further scan
+  /// The maximum number of slices (parts of the positions that each need a scan of the index). With
+  /// more slices, the scans would cost as much as one seek for each change, so no further scan
   /// begins.
   private static final int MAX_SLICES = 16;
 
@@ -49,7 +50,8 @@ public final class LivePositions implements AutoCloseable {
     this.capacity = capacity;
   }
 
-  /// Whether [#contains] knows the answer for this change. If not, the scan takes a step.
+  /// Whether [#contains] can tell if the change at this position was live. If it cannot yet, this
+  /// method advances the scan of the index by one step.
   boolean covers(long mod, int sub) {
     if (scan == null && isInSlice(positionOf(mod, sub))) {
       return true;
@@ -102,8 +104,9 @@ public final class LivePositions implements AutoCloseable {
     }
   }
 
-  /// Adds a position. If the slice is then full, it drops its last quarter, which the next slice
-  /// will cover.
+  /// Adds a position to the slice, which is the part of the positions that is in memory. If the
+  /// slice is then full, its highest quarter is dropped, and the next slice will cover those
+  /// positions.
   private void add(long position) {
     positions[count++] = position;
     if (count == capacity) {

@@ -98,7 +98,8 @@ public final class Meta {
 
     /// The revisions after `--bump-revision`. A bump above 0 compacts the history.
     ///
-    /// @param isLogOfMachine whether the history must stay, because it is the state of a machine
+    /// @param isLogOfMachine whether the group is the log of a user's state machine, whose history
+    ///   must not be compacted
     public Revisions bumpedBy(long bump, boolean isLogOfMachine) {
       if (bump == 0) {
         return gap.isOpen() ? withoutGap() : this;
@@ -302,8 +303,9 @@ public final class Meta {
     }
   }
 
-  /// Stores the counted size. The store must have the level [FeatureLevel#ACCOUNTS], because an
-  /// earlier version would write to it without updating the count.
+  /// Stores the total size of the versions as it is counted for the quota. The store must have the
+  /// level [FeatureLevel#ACCOUNTS], because an earlier release would write to the store without
+  /// updating that size.
   public static void putCountedBytes(Batch batch, long bytes) {
     batch.put(Family.META, MetaKey.COUNTED_BYTES.key(), NUMBER_CODEC.encode(bytes));
   }

@@ -49,7 +49,8 @@ public enum MetaKey {
   VALUE_FILE(0x12),
   /// How much of its snapshot a group has received while it is being restored.
   LOAD_PROGRESS(0x13),
-  /// The counted size of all versions; absent if they have to be counted.
+  /// The total size of all versions as it is counted for the quota; absent if the versions have yet
+  /// to be counted.
   COUNTED_BYTES(0x14),
   /// The tick counter by which long leases are timed; absent if it is 0.
   LEASE_TICKS(0x15),

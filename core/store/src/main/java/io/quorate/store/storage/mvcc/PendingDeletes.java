@@ -28,7 +28,9 @@ public record PendingDeletes(List<PendingDelete> all) {
   /// pending deletes.
   public void store(PendingDeletes before, Batch batch) {
     var stored = before.all.reversed();
-    var wanted = all.reversed(); // numbered from the last, so a finished delete renumbers no other
+    // The deletes are numbered from the last one, so that removing the first, finished one does not
+    // renumber the others.
+    var wanted = all.reversed();
     for (int number = 0; number < Math.max(stored.size(), wanted.size()); number++) {
       var delete = number < wanted.size() ? wanted.get(number) : null;
       if (number >= stored.size() || !stored.get(number).equals(delete)) {

@@ -94,7 +94,7 @@ public final class RetainedChanges implements AutoCloseable {
     var last = keys.last(KeyValues.key(changes.keyValue()), compacted);
     return last != null
         && last.mod() == mod
-        // a pending delete's position is a lower bound: see PendingDeletes.last
+        // For a pending delete, `last.sub()` is only a lower bound: see PendingDeletes.last.
         && last.sub() <= sub
         && (!last.isDelete() || last.mod() == compacted);
   }

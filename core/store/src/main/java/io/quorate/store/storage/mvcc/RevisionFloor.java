@@ -28,12 +28,14 @@ public final class RevisionFloor {
     return isUsable(highest, wallMillis) ? ticksAt(wallMillis) : highest + FALLBACK_BUMP;
   }
 
-  /// Whether [#above] takes its result from the clock.
+  /// Whether the clock gives a usable revision floor, so that [#above] takes its result from the
+  /// clock.
   public static boolean isUsable(long highest, long wallMillis) {
     return ticksAt(wallMillis) > highest && ticksAt(wallMillis) < LIMIT;
   }
 
-  /// Explains the result of [#above] if the clock is not [usable][#isUsable].
+  /// Returns the warning that explains which revision [#above] chooses when the clock is not
+  /// [usable][#isUsable].
   public static String fallbackWarning(long highest) {
     return ("the clock gives no usable revision above %s, so the group continues a billion above"
             + " that. Check the clock. If you restore these data again, give a larger"

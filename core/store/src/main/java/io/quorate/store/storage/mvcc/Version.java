@@ -35,7 +35,8 @@ public record Version(long mod, int sub, long create, long version, long lease, 
     return lease == 0 ? this : new Version(mod, sub, create, version, 0);
   }
 
-  /// The number of bytes that this version adds to the counted size of its group.
+  /// The number of bytes that this version adds to its group's size, as that size is counted for
+  /// the quota.
   public long countedBytes() {
     return (long) size + OVERHEAD;
   }

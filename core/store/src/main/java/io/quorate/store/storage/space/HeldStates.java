@@ -23,8 +23,8 @@ public final class HeldStates {
     BACKUP
   }
 
-  /// Limits how much free space a disk without room may lose while a state is held. The limit is
-  /// the disk's reserve divided by this number.
+  /// The divisor that limits the loss of free space while an old state of the store is held open. A
+  /// disk that is already short of room may lose at most its reserve divided by this number.
   private static final int RESERVE_PART = 4;
 
   /// One held state, with the sizes of the store and the disk at the time when the state was taken.
@@ -93,8 +93,8 @@ public final class HeldStates {
             || (holds.size() > 1 && quotaBytes >= 0 && bytes > quotaBytes));
   }
 
-  /// An upper bound for the size of the purged versions that the states keep. Each version counts
-  /// for the last state that was taken before its purge.
+  /// Returns an upper bound for the size of the purged versions that the held states keep on disk.
+  /// Each version is counted once, for the last state that was taken before the version was purged.
   private long keptBytes() {
     long bytes = 0;
     long purged = account.sizes().purged();
@@ -105,9 +105,9 @@ public final class HeldStates {
     return bytes;
   }
 
-  /// Whether a disk without room has lost too much free space since the oldest state was taken.
-  /// Small groups share an engine, so a state may also keep the versions of other groups, and the
-  /// sizes of this store do not show that.
+  /// Whether the disk is short of room, and has lost too much free space since the oldest held
+  /// state was taken. Small groups share an engine, so a state may also keep the versions of other
+  /// groups, and the sizes of this store do not show that.
   private boolean isDiskFilling() {
     return !holds.isEmpty()
         && !disk.hasRoom()

@@ -14,10 +14,11 @@ import java.util.TreeSet;
 /// prefix. Therefore only the prefixes of the last key and the largest complete prefixes have to be
 /// kept, and all sums are still exact.
 public final class PrefixTally {
-  /// Keys that agree in this many bytes after the common prefix count as one prefix.
+  /// The maximum length of a listed prefix, beyond the prefix that all keys share. Keys that agree
+  /// in this many further bytes are counted together under one prefix.
   public static final int MAX_NAME = 256;
 
-  /// The counted size of the versions with a prefix.
+  /// The size, as counted for the quota, of the versions whose keys have a given prefix.
   ///
   /// @param oldVersions superseded versions and deletes. `historyBytes` is their size
   public record Size(Bytes prefix, long keys, long liveBytes, long oldVersions, long historyBytes) {
@@ -53,7 +54,8 @@ public final class PrefixTally {
   private final byte separator;
   private final int limit;
 
-  /// The open prefixes of the last key, from the prefix common to all keys to the longest one.
+  /// The prefixes of the last added key, whose sums may still grow. They range from the prefix that
+  /// all keys share to the longest one.
   private final ArrayDeque<Open> path = new ArrayDeque<>();
 
   private final NavigableSet<Size> byBytes =

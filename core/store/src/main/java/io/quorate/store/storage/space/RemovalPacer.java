@@ -20,8 +20,9 @@ import java.util.Map;
 /// granted to them, the removal pauses, and the engine rewrites the key range that the round has
 /// touched. That frees both the markers and the entries.
 public final class RemovalPacer {
-  /// The keys of one step take at most the group's share of the space for markers, divided by this
-  /// number.
+  /// The divisor that limits one step of removing old versions from a disk that is short of room.
+  /// The keys of a step may take at most the group's share of the space for tombstones, divided by
+  /// this number.
   private static final int STEP_PART = 4;
 
   /// The initial limit on a pause of the removal, in ticks. A round of removals and its rewrite
@@ -63,7 +64,8 @@ public final class RemovalPacer {
     this.disk = disk;
   }
 
-  /// The limit for the total length of the keys in the next step.
+  /// Returns the limit for the total length of the keys that the next step removes. It is `usual`,
+  /// unless the disk is short of room.
   public long stepBytes(long usual) {
     return disk.hasRoom() ? usual : Math.clamp(disk.shareOf(Purpose.MARKERS) / STEP_PART, 1, usual);
   }
@@ -135,8 +137,9 @@ public final class RemovalPacer {
     }
   }
 
-  /// Whether steps of the removal are waiting although pausing for rewrites cannot free any space:
-  /// either the last rewrite has freed nothing, or too little space is granted to the tombstones.
+  /// Whether the removal of old versions is paused although the pause cannot free any space. That
+  /// is the case if the engine's last rewrite has freed nothing, or if too little disk space is
+  /// granted to the removal's tombstones.
   public boolean isStarved() {
     return !waiters.isEmpty()
         && (pauseTicks > MIN_PAUSE_TICKS || disk.shareOf(Purpose.MARKERS) < STEP_PART);

@@ -66,7 +66,7 @@ public final class SpaceAccount {
     return sizes;
   }
 
-  /// Writes a batch to the engine, together with the updated counted size.
+  /// Writes a batch to the engine, together with the updated total size of the versions.
   ///
   /// @param versions the versions that the batch adds, minus those that it purges
   public void write(Batch batch, VersionSum versions) {
@@ -128,7 +128,7 @@ public final class SpaceAccount {
     return sum;
   }
 
-  /// Completes the counted size with the result of a [Recount].
+  /// Completes the size that is counted for the quota with the result of a [Recount].
   ///
   /// @param missing the versions that the engine had before this account was created
   void onCounted(VersionSum missing) {

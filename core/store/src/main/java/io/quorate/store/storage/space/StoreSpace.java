@@ -37,13 +37,14 @@ public final class StoreSpace {
     this.leaseBytes = leaseBytes;
   }
 
-  /// Whether the counted size is complete. It is incomplete until the versions that an earlier
-  /// release has written have been counted.
+  /// Whether the size that is counted for the quota covers all versions. It does not until the
+  /// versions that an earlier release has written have been counted.
   public boolean isCounted() {
     return account.sizes().isCounted();
   }
 
-  /// The counted size of all versions.
+  /// The total size of all versions that are not purged, each counted with its key, its value and a
+  /// fixed amount.
   public long countedBytes() {
     return account.sizes().counted() + unflushedBytes.getAsLong();
   }
@@ -88,9 +89,9 @@ public final class StoreSpace {
     return sizes.isCounted() && hasChanged && dead > counted + slackBytes ? dead : 0;
   }
 
-  /// The counted size of the versions that were purged since space was last reclaimed; 0 unless it
-  /// is more than a sixteenth of the store plus `slackBytes`. On a disk without room, that much
-  /// purged data is worth a rewrite.
+  /// Returns the size of the versions that were purged since space was last reclaimed, or 0 unless
+  /// that size exceeds a sixteenth of the store plus `slackBytes`. On a disk that is short of room,
+  /// that much purged data is worth rewriting the store's files.
   public long purgedBytes(long slackBytes) {
     var sizes = account.sizes();
     long purged = sizes.purged() - purgedAtReclaim;

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///   slowed a read.
 /// - After a compaction, small neighbours are merged.
 public final class SpanScanner extends BackgroundJob {
-  /// How many full spans a step scans.
+  /// The number of keys that one step of the scan reads, given as a number of spans of the usual
+  /// size.
   private static final int STEP_SPANS = 16;
 
   /// A step of the scan also ends after this many bytes of keys, because a key may be as long as a
@@ -37,7 +38,7 @@ public final class SpanScanner extends BackgroundJob {
   private final int spanKeys;
   private final LongSupplier purged;
 
-  /// The compaction after which spans were last merged.
+  /// The revision of the last compaction after which small neighbouring spans were merged.
   private long merged;
 
   /// The key range in which revision bounds that are too wide remain to be tightened; null if there
@@ -121,8 +122,8 @@ public final class SpanScanner extends BackgroundJob {
   private final class Step {
     private final EngineKeys keys;
 
-    /// The summary of an empty span. It is not exact before the last compaction, because keys that
-    /// were deleted before then may have left no trace.
+    /// The summary of a span without keys. It is not valid for revisions before the last
+    /// compaction, because keys that were deleted before that compaction may have left no trace.
     private final Summary none;
 
     private long keysLeft = (long) STEP_SPANS * spanKeys;

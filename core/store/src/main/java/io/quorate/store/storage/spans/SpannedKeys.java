@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads keys from a snapshot of the engine, and skips the spans that need no scan.
 public final class SpannedKeys extends EngineKeys {
-  /// Scanning this many spans is cheaper than remembering a count or tightening bounds.
+  /// The number of spans that a read may scan without taking measures to speed up later reads.
+  /// Scanning so few spans is cheaper than remembering their count of keys or tightening their
+  /// revision bounds.
   private static final int FEW_SPANS = 3;
 
-  /// The number of cached keys whose reading takes as long as one step of an engine's cursor.
+  /// The number of keys from a [CachedSpan] that count as one unit of a read's work. Reading them
+  /// takes about as long as one step of an engine's cursor.
   private static final int CACHED_KEYS_PER_STEP = 4;
 
   /// Guides a walk to the keys that a read needs.
@@ -56,10 +59,12 @@ public final class SpannedKeys extends EngineKeys {
   private final RecentCounts counts;
   private final Spans spans;
 
-  /// How many spans were scanned for the current count because they had changed.
+  /// The number of spans that the current count of keys had to scan, because they had changed and
+  /// their summaries did not apply.
   private int changedSpans;
 
-  /// A span that has changed after this revision is always scanned.
+  /// The last revision up to which the summaries of spans are trusted. A span that has changed
+  /// after this revision is always scanned.
   private long lastExact = Long.MAX_VALUE;
 
   /// Creates a reader of a snapshot that uses the given tree of spans.
@@ -82,9 +87,9 @@ public final class SpannedKeys extends EngineKeys {
     this.spans = spans;
   }
 
-  /// A view of the same keys in which this pending delete and all later ones have not happened. The
-  /// tree may already include slices of the delete that the snapshot lacks. So the tree is not
-  /// trusted for spans that have changed at the delete's revision or later.
+  /// Returns a view of the same keys as they were before the given pending delete and all later
+  /// ones. The tree of spans may already include parts of that delete which the snapshot lacks. So
+  /// the tree is not trusted for spans that have changed at the delete's revision or later.
   @Override
   protected EngineKeys before(PendingDelete delete) {
     var earlier =

@@ -31,8 +31,8 @@ public final class Spans {
   private volatile State state;
   private volatile @Nullable KeyRange loose;
 
-  /// The last revision whose changes came in several flushes, which happens while a group follows
-  /// an etcd. A cached span may have changes of that revision that a snapshot lacks.
+  /// The last revision whose changes were split over several flushes, which happens while a group
+  /// follows an etcd. A cached span may have changes of that revision that a snapshot lacks.
   private volatile long lastSplit;
 
   /// The last compaction, as far as the spans know it.

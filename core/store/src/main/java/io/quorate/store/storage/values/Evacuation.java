@@ -78,7 +78,8 @@ final class Evacuation {
       if (place.equals(Pointer.in(stored.next()))) {
         var key = Records.key(record).compact();
         if (!Records.isIntact(record, key)) {
-          // a copy would hide the damage behind a valid checksum
+          // The record must not be copied, because the copy would get a valid checksum and so hide
+          // the damage.
           throw place.damage(engine.folder());
         }
         live.add(new Value(key, Records.value(record)));

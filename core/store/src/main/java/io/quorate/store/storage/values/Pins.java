@@ -14,7 +14,8 @@ import java.util.Set;
 final class Pins {
   /// The registration of a read that is under way. It keeps the value files that the read may need.
   final class Pin {
-    /// How many times value files had been retired (marked for deletion) when the read began.
+    /// The value that the counter of retirements had when the read began. The counter rises
+    /// whenever value files are marked for deletion.
     private final long begunAt;
 
     private long lastFile = Long.MAX_VALUE;

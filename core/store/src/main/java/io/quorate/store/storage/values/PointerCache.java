@@ -52,7 +52,7 @@ public final class PointerCache {
       this.group = group;
     }
 
-    /// The part of another group in the same cache.
+    /// Returns the part of the same cache that holds the pointers of another group.
     public Part ofGroup(int other) {
       return new Part(other);
     }

@@ -35,8 +35,8 @@ public final class ValueLog extends ValueView implements Engine {
       this(valueBytes, appendBytes, fileBytes, DiskRoom.UNLIMITED);
     }
 
-    /// Returns these sizes adapted to a disk, whose space for copying values may limit the length
-    /// of a file.
+    /// Returns these sizes adapted to a disk. The length of a value file is limited to the space
+    /// that the disk grants for copying live values out of a file.
     public Sizes on(DiskRoom other) {
       long part = other.grantOf(DiskRoom.Purpose.VALUE_COPY);
       return new Sizes(
@@ -53,9 +53,10 @@ public final class ValueLog extends ValueView implements Engine {
     }
   }
 
-  /// While files are due for evacuation, evacuations must read this many bytes for each byte that
-  /// is appended. With random overwrites, a ratio of about 2.3 is needed to keep up. If evacuations
-  /// took just one step for each flush, the dead space would grow without bound under full load.
+  /// The number of bytes that [Evacuation]s must read for each byte that is appended, while any
+  /// value file is due for one. With random overwrites, a ratio of about 2.3 is needed to keep up.
+  /// If evacuations took just one step for each flush, the dead space would grow without bound
+  /// under full load.
   private static final int EVACUATED_PER_APPENDED = 3;
 
   private final Engine engine;
@@ -80,7 +81,7 @@ public final class ValueLog extends ValueView implements Engine {
   /// The number of bytes that evacuations still have to read to keep up with the writes.
   private long owedBytes;
 
-  /// The files that a defragmentation has yet to evacuate.
+  /// The value files whose live values a defragmentation still has to copy to other files.
   private final ArrayDeque<Long> toDefragment = new ArrayDeque<>();
 
   private final List<Consumer<Optional<String>>> defragmented = new ArrayList<>();
@@ -233,8 +234,8 @@ public final class ValueLog extends ValueView implements Engine {
     noteWork();
   }
 
-  /// Takes a step of an evacuation. While a defragmentation waits, no other evacuation starts, so
-  /// that the defragmentation ends even under load.
+  /// Takes a step of an [Evacuation]. While a defragmentation is waiting, only the files that it
+  /// has listed are evacuated, so that the defragmentation ends even under load.
   ///
   /// @return whether there was something to do
   private boolean evacuate() {

@@ -67,8 +67,9 @@ class ValueView implements EngineView {
     }
   }
 
-  /// The cached pointer for a key, if its file is live. The caller holds a pin, so that file stays
-  /// until the pin ends.
+  /// Returns the cached pointer for a key if its value file still has live values; otherwise null.
+  /// The caller has pinned the value files (see [Pins]), so that file is not deleted during the
+  /// read.
   private @Nullable Pointer hintFor(Bytes key) {
     var hint = sources.cache.get(key);
     return hint != null && sources.files.isLive(hint.file()) ? hint : null;
