@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /// Limits client connections, so that enough file descriptors remain for the node's own files.
 ///
-/// Each connection counts in the node's accounts, which close a connection if there are too many.
+/// The node's per-caller accounting counts each connection, and closes one if there are too many.
 /// But the node loop may be too busy for that, so the listeners also stop accepting at the limit.
 /// All event loops of client connections share this object.
 final class ConnectionLimit {
@@ -62,8 +62,9 @@ final class ConnectionLimit {
     return maxOpenFiles <= 0 ? Long.MAX_VALUE : Math.max(maxOpenFiles / 2, maxOpenFiles - reserved);
   }
 
-  /// The number of connections that the accounts allow. It is a little below the limit, to leave
-  /// room for connections that are just arriving.
+  /// The number of connections that the node's per-caller accounting allows before it closes some.
+  /// It is a little below the limit at which the listeners stop accepting, to leave room for
+  /// connections that are just arriving.
   static long forAccounts(long maxOpenFiles) {
     return below(maxOpenFiles) / 16 * 15;
   }

@@ -135,8 +135,8 @@ final class NodeLifecycle {
     if (replica.hasBegun()) {
       StartupChecks.requireSameOptions(config, replica.era());
     }
-    // The services must be wired before the first turn, because that turn already calls their
-    // listeners.
+    // The services must be wired before the node loop first runs the node, because that first run
+    // already calls their listeners.
     var groups =
         new ServiceWiring(
             node,
@@ -232,10 +232,11 @@ final class NodeLifecycle {
   /// serve nothing.
   private void meetOtherNodes() throws IOException, InterruptedException {
     openPeerPort();
-    // The loop starts only now, because the node's waits for other nodes begin with its first turn.
+    // The node loop starts only now, because the node's timeouts for hearing from other nodes begin
+    // with the loop's first iteration.
     parts.loop.submit(parts.loop::start);
     // The wait for confirmation by the other nodes has a time limit, because a loop that has failed
-    // takes no turn and would never end the wait.
+    // no longer runs the node and would never end the wait.
     var _ = confirmed.await(2 * config.consensus().electionMillis(), TimeUnit.MILLISECONDS);
   }
 

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /// The event loop of a node: sockets and node share its thread.
 ///
-/// Input from sockets is only queued. A turn handles it in a task of its own, after all ready
-/// sockets have been read. The sockets are read again between two turns.
+/// Input from sockets is only queued. After all ready sockets have been read, a separate task lets
+/// the node handle the queued input. That task is called a *turn*. The sockets are read again
+/// between two turns.
 final class NodeLoop {
   /// The work that the node does in each turn of its loop.
   interface Turns {
@@ -25,7 +26,8 @@ final class NodeLoop {
     /// @return whether another turn must follow as soon as the sockets have been read
     boolean turn();
 
-    /// When the next turn is due without new input, in monotonic nanoseconds.
+    /// Returns the time at which the loop must run the node again even if no input arrives, in
+    /// monotonic nanoseconds.
     long nextDeadline();
 
     /// Called when the loop was delayed so long that other nodes may miss heartbeats.
@@ -66,13 +68,13 @@ final class NodeLoop {
     this.failed = failed;
   }
 
-  /// Starts the turns. Called on the loop.
+  /// Starts to run the node on this event loop. Must be called on the loop.
   void start() {
     stopped = false;
     onInput();
   }
 
-  /// Schedules a turn for new input. Called on the loop.
+  /// Schedules a run of the node (a turn), so that it handles new input. Called on the loop.
   void onInput() {
     if (!turnPlanned && !stopped) {
       turnPlanned = true;
@@ -80,7 +82,7 @@ final class NodeLoop {
     }
   }
 
-  /// Runs an input handler and schedules a turn. Called on the loop.
+  /// Runs an input handler, and then schedules a run of the node (a turn). Called on the loop.
   ///
   /// An exception leaves the node in an unknown state, so it stops the node.
   void take(Runnable event) {
@@ -143,7 +145,8 @@ final class NodeLoop {
     }
   }
 
-  /// Stops the node after a failure: no turn and no input follows. Called on the loop.
+  /// Stops the node after a failure, so that the loop never runs it again and passes it no further
+  /// input. Called on the loop.
   void fail(Throwable why) {
     stop();
     if (!broken) {
@@ -195,9 +198,10 @@ final class NodeLoop {
     wake = loop.schedule(this::wake, wait, TimeUnit.NANOSECONDS);
   }
 
-  /// Whether the timer may be moved to a later deadline. Each heartbeat of a leader moves a
-  /// follower's deadline, so an idle follower would otherwise wake up in vain after each heartbeat.
-  /// A busy loop moves its deadline in each turn, so the timer is moved only at a limited rate.
+  /// Whether the timer that wakes the loop may be moved to a later deadline. Each heartbeat of a
+  /// leader moves a follower's deadline, so without this move an idle follower would wake up in
+  /// vain after each heartbeat. A busy loop changes its deadline in each iteration, so the timer is
+  /// moved only at a limited rate.
   private boolean mayPostponeWake(long deadline) {
     return deadline > wakeAt && lastTurn - postponedAt > POSTPONE_INTERVAL;
   }
@@ -214,7 +218,7 @@ final class NodeLoop {
     onInput();
   }
 
-  /// Stops the node from taking further turns. Called on the loop.
+  /// Stops the loop from running the node any further. Called on the loop.
   void stop() {
     stopped = true;
     if (wake != null) {

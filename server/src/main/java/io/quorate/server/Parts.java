@@ -46,8 +46,8 @@ final class Parts {
   private static final long MILLISECOND = 1_000_000;
   private static final int HELLO_MILLIS = 5_000;
 
-  /// How long a sole founder waits to hear from an existing cluster before it founds one. Other
-  /// nodes dial it at least every second.
+  /// How long a node that would found a cluster alone first waits to hear from an existing cluster.
+  /// The nodes of such a cluster try to connect to it at least every second.
   private static final long SOLE_FOUNDER_MILLIS = 2_000;
 
   final Tls tls;
@@ -143,8 +143,8 @@ final class Parts {
                 LOG::warn),
             stores);
     var connections = new ClientLoops(loops, clientLoops);
-    // The accounts may use half of the maximum heap size, for heap and direct memory together.
-    // Netty may allocate as much direct memory as the maximum heap size.
+    // The memory that is held for callers is limited to half of the maximum heap size, for heap and
+    // direct memory together. Netty may allocate as much direct memory as the maximum heap size.
     accounts =
         new AccountTree(
             Runtime.getRuntime().maxMemory() / 2,
@@ -183,8 +183,9 @@ final class Parts {
         config.storage().catchUpRate());
   }
 
-  /// Whether the cluster may have grown beyond this node, so that a sole founder should wait for
-  /// other nodes. A single node for development or tests starts without that wait.
+  /// Whether this node may belong to a cluster that has gained further nodes, so that it should
+  /// wait for them before it founds a cluster alone. A single node for development or tests starts
+  /// without that wait.
   private static boolean mayHaveGrown(ServerConfig config) {
     return config.cluster().hasInitialCluster()
         || !config.urls().listenPeer().stream().allMatch(Endpoint::isLoopback);

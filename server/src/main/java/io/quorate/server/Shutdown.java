@@ -25,8 +25,8 @@ final class Shutdown {
 
   private static final long MAX_BACKLOG_MILLIS = 5_000;
 
-  /// How long other nodes keep their leaderships, instead of handing some of them to a stopping
-  /// node.
+  /// How long the other nodes refrain from handing leaderships to this node once it has begun to
+  /// stop.
   private static final long LEADERS_STAY_MILLIS = 5_000;
 
   /// How long a stop waits for reads whose callers have gone.
@@ -153,7 +153,7 @@ final class Shutdown {
       // Failures of the readers are ignored from here on, because a read that is still running
       // fails when the journal is closed.
       parts.readers.abandon();
-      // A node that did not start, or whose loop has failed, is not closed.
+      // The node's `close` step is skipped if the node never started or its loop has failed.
       if (parts.node.hasStarted() && !parts.loop.isBroken()) {
         closeNode();
       }
@@ -167,8 +167,8 @@ final class Shutdown {
     endWorkers();
     parts.storage.finish();
     if (atRest) {
-      // Closing all storage engines here also covers those whose last task ended too late for the
-      // store to close them.
+      // All storage engines are closed here. That includes any engine that its store could not
+      // close, because the engine's last task ended too late.
       parts.engines.close();
     }
     parts.disk.close();

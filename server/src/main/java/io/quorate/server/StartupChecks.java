@@ -82,8 +82,9 @@ final class StartupChecks {
     }
   }
 
-  /// Fails if only client certificates protected the restored data, and this node demands none. A
-  /// snapshot does not contain the flags, so a restore alone would drop that protection.
+  /// Fails if the data were restored from a cluster that was protected only by client certificates,
+  /// and this node does not require such certificates. A snapshot does not contain the flags, so a
+  /// restore alone would drop that protection.
   private static void requireRestoredProtection(ServerConfig config) {
     if (Files.exists(config.dataDir().resolve(Restore.NEEDS_CERTIFICATES))
         && config.tls().client().trusted().isEmpty()) {
@@ -124,9 +125,10 @@ final class StartupChecks {
     }
   }
 
-  /// Compares the flags for protocol and options with the stored era. The flags describe only the
-  /// first era of a cluster. They are ignored once that era has ended or a new cluster was forced,
-  /// because they tend to stay in deployment manifests.
+  /// Compares the flags for protocol and options with the stored era, which is the current period
+  /// of fixed members, protocol and options. The flags describe only the first era of a cluster.
+  /// They are ignored once that era has ended or a new cluster was forced, because they tend to
+  /// stay in deployment manifests.
   ///
   /// A difference from the first era is an error only if this node is its only member. Otherwise
   /// the era may have ended while this node was down.
@@ -159,8 +161,8 @@ final class StartupChecks {
     }
   }
 
-  /// Warns if the stored era has options that an earlier version allowed, but that are refused for
-  /// new clusters.
+  /// Warns if the stored consensus configuration (the era) has options that an earlier version
+  /// allowed, but that are refused for new clusters.
   private static void warnIfOutdated(Era kept) {
     try {
       Protocols.named(kept.protocol()).requireMayBegin(kept);

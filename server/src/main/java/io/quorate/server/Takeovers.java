@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Binds the addresses of an etcd on this host as soon as a cut-over has freed them, so that etcd's
-/// clients need no new addresses. If the cut-over is undone, the addresses are released again.
+/// Binds the addresses of an etcd on this host as soon as the cut-over of a migration from that
+/// etcd has freed them, so that etcd's clients need no new addresses. If the cut-over is undone,
+/// the addresses are released again.
 final class Takeovers {
   private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
@@ -41,8 +42,8 @@ final class Takeovers {
   /// The pause between two attempts to bind. It is short, because writes wait meanwhile.
   private static final long BIND_MILLIS = 10;
 
-  /// A failure to bind is logged only after this many attempts, because etcd still holds the
-  /// address while the stop command runs.
+  /// A failure to bind etcd's address is logged only after this many attempts, because etcd still
+  /// holds the address while the command that stops it is running.
   private static final int QUIET_FAILURES = 300;
 
   private static final long ANSWER_SECONDS = 10;

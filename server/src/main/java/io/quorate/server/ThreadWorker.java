@@ -24,7 +24,7 @@ final class ThreadWorker implements Worker {
 
   /// Creates a worker that runs its tasks on the given thread.
   ///
-  /// @param loop runs the callback of a task and then schedules a turn
+  /// @param loop runs the callback of a task on the node loop, and then schedules a run of the node
   ThreadWorker(DiskThread thread, Executor loop) {
     this.thread = thread;
     this.loop = loop;

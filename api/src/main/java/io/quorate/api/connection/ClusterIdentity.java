@@ -14,19 +14,21 @@ public final class ClusterIdentity {
   public enum Match {
     SAME,
 
-    /// The header names only unknown members. The known ones may all have been replaced.
+    /// The response header names only members that are not known yet, so it is unclear whether the
+    /// same cluster answers. The known members may all have been replaced.
     UNCLEAR,
 
     /// The cluster was restored or founded again, with the same id.
     OTHER_DISKS,
 
-    /// A group of Quorate continues the history of the etcd that has answered so far.
+    /// The data have been migrated: a group of Quorate now answers in place of the etcd that
+    /// answered before, and continues its history.
     MOVED,
 
     OTHER_ID
   }
 
-  /// The disk of each member that this cluster has named.
+  /// The disk id of each member that the cluster's response headers have named.
   private final Map<Integer, Integer> disks = new TreeMap<>();
 
   private ByteString lastDisks = ByteString.EMPTY;

@@ -27,9 +27,9 @@ public final class Headers {
   /// The version of etcd's API that the client speaks.
   public static final String CLIENT_VERSION = "client-api-version";
 
-  /// Identifies a write in a session: the session's id, the write's number, and the acknowledged
-  /// number if it is not 0, separated by slashes. These values share one header, because a second
-  /// one would cost about 3% of the puts per second.
+  /// Identifies a write in a session: the session's id, the write's number, and the number up to
+  /// which the client has acknowledged its answers (omitted if 0), separated by slashes. These
+  /// values share one header, because a second one would cost about 3% of the puts per second.
   public static final String SESSION = "quorate-session";
 
   /// The consistency level of a read.

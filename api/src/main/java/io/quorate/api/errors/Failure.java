@@ -13,7 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The errors that a program may have to tell apart, each with its status code and its text. An
-/// error names its [Consequence] if the code would suggest another one.
+/// error declares its [Consequence] explicitly if its status code alone would suggest a different
+/// one.
 ///
 /// etcd's clients match on etcd's exact messages. Errors that etcd does not have begin with
 /// `quorate`.
@@ -81,7 +82,8 @@ public enum Failure {
       Code.FAILED_PRECONDITION,
       "quorate: the members are changing, and too few of those that stay can vote yet: try again"),
 
-  /// A change of the plan was applied before the group had its feature level or its directory.
+  /// A change of members or protocols was refused because the cluster is not ready for it yet: the
+  /// required feature level or the directory of nodes and groups is still missing.
   NO_CHANGES_YET(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,
@@ -98,7 +100,8 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       "quorate: %s alarms are active: disarm some of them".formatted(WriteLimits.MAX_ALARMS)),
   SESSION_ENDED(Code.NOT_FOUND, FORGOTTEN, "quorate: the session has ended"),
-  /// The request was not tried here, but may have taken effect in the session's own cluster.
+  /// The request's session belongs to another cluster. This cluster has not tried the request, but
+  /// the request may have taken effect in the other one.
   FOREIGN_SESSION(Code.NOT_FOUND, "quorate: the session belongs to another cluster"),
   /// The session belongs to a different group than the call. One possible cause is that the
   /// session's group was deleted and created again.
@@ -229,7 +232,8 @@ public enum Failure {
       REFUSED_FOR_NOW,
       "quorate: users or roles have changed during the request: try again"),
 
-  /// A change of zones or replicas was applied before the group had its feature level.
+  /// A change of zones or replicas was refused because the group has not reached the feature level
+  /// for placement yet.
   NO_PLACEMENT_YET(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,

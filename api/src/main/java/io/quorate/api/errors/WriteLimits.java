@@ -7,8 +7,9 @@ public final class WriteLimits {
   /// counts only if a later operation of its transaction uses that range.
   public static final int MAX_CHANGES = 100_000;
 
-  /// The maximum number of stored bytes that one command may copy: keys that it deletes and values
-  /// that it keeps. What the command itself contains is bounded by the maximum request size.
+  /// The maximum number of bytes that one command may copy from data that are already stored. The
+  /// keys that it deletes and the existing values that it keeps count toward this limit. What the
+  /// command itself contains is bounded by the maximum request size.
   public static final long MAX_TAKEN_OVER_BYTES = 16 << 20;
 
   /// The maximum number of alarms that clients may raise. Clients can use any node id and type, and
@@ -28,10 +29,12 @@ public final class WriteLimits {
   /// The maximum number of sessions that one lease may have.
   public static final int MAX_SESSIONS = 16;
 
-  /// The number of sessions that a full group still admits, so that its clients can delete keys.
+  /// A group with fewer sessions than this admits a new session even if the group is full, so that
+  /// its clients can still delete keys.
   public static final int RESERVED_SESSIONS = 10_000;
 
-  /// How far the number of a session's command may be above the acknowledged one.
+  /// The maximum distance between the sequence number of a command and the highest number that the
+  /// client has acknowledged in the same session.
   public static final int MAX_UNACKNOWLEDGED = 128;
 
   /// The memory limit for the stored answers of all sessions. Above this limit, only commands that

@@ -28,8 +28,8 @@ public final class Authorities {
   private final List<X509Certificate> trusted;
   private final String advice;
 
-  /// The signatures that were found correct. A node verifies each chain a second time on its loop,
-  /// and this cache makes that cheap.
+  /// The signatures that were found correct. A node verifies each certificate chain a second time
+  /// on its event loop, and this cache makes the second verification cheap.
   private final Set<Link> verified = ConcurrentHashMap.newKeySet();
 
   /// Creates the set of trusted certificate authorities.

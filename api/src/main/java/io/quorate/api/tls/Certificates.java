@@ -94,7 +94,8 @@ public final class Certificates {
         : Optional.empty();
   }
 
-  /// Explains a failure to decode a certificate that etcd would accept; empty for other failures.
+  /// Explains a decoding failure that is caused by a certificate's empty issuer or subject, which
+  /// etcd would accept but Java does not. Returns nothing for other failures.
   public static Optional<String> missingName(Throwable failure) {
     for (var cause = failure; cause != null; cause = cause.getCause()) {
       var message = String.valueOf(cause.getMessage());

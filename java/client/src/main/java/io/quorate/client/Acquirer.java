@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// Waits for a lock, permit or leadership on the program's thread.
 ///
-/// @param leaseSeconds time after which the lock of a lost program is released
+/// @param leaseSeconds time after which the lock is released if the program has died or is cut off
 record Acquirer(Calls calls, String name, Acquirable target, long leaseSeconds) {
 
   Acquirer {

@@ -131,8 +131,9 @@ public final class Candidacy implements AutoCloseable {
   }
 
   private final class ClientEvents implements Shell.Dependent {
-    /// Returns a future for the end of the candidacy. Nothing else is needed when the client
-    /// closes: a leader is interrupted by the loss of its lock, and the wait of a candidate fails.
+    /// Called when the client closes, and returns a future for the end of the candidacy. The
+    /// candidacy need not be ended here: a leader is interrupted by the loss of its lock, and the
+    /// wait of a candidate fails.
     @Override
     public CompletableFuture<Done> onClose() {
       return ended;

@@ -52,7 +52,8 @@ public record Changes(List<Node> nodes, List<Group> groups, int groupCount) {
 
   /// A group that has not reached its planned members, protocol or options yet.
   ///
-  /// @param era the number of its confirmed era
+  /// @param era the number of its current era, as confirmed in the cluster's directory. Each change
+  ///   of members, protocol or options begins a new era
   /// @param description the steps that remain, as human-readable text
   public record Group(String name, long era, String description) {}
 

@@ -34,8 +34,8 @@ final class ContainerExit {
 
   private ContainerExit() {}
 
-  /// Waits for the program's work to stop. Returns true if this is a container, and the work has
-  /// stopped while the program still has locks.
+  /// Waits until no thread of the program is working any more. Returns true if the JVM runs in a
+  /// container, and the work has stopped while the program still holds locks.
   static boolean awaitLastJob(BooleanSupplier hasLocks) {
     long end = System.nanoTime() + PATIENCE;
     boolean wasQuiet = false;

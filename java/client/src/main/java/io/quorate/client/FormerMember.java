@@ -4,7 +4,7 @@ package io.quorate.client;
 ///
 /// @param disk the id of its data directory, in hexadecimal
 /// @param isRetired whether [Membership#retire] has named it
-/// @param wasTold whether it has learned that it is retired, and so has stopped. Only the time
-///   since the forced node last started counts
+/// @param wasTold whether it has learned that it is retired, and so has stopped. This covers only
+///   the time since the last start of the node that was given `--force-new-cluster`
 public record FormerMember(
     long nodeId, String name, String disk, boolean isRetired, boolean wasTold) {}

@@ -36,7 +36,8 @@ public final class GroupOptions {
     return new GroupOptions(settings, OptionalInt.of(ProtocolSwitch.delayMillis(delay)));
   }
 
-  /// Makes the group the home of a user without roles. For that user, `default` means this group.
+  /// Makes a user without roles the owner of the group. For that user, the group name `default`
+  /// then means this group.
   ///
   /// @param user empty for no owner
   public GroupOptions owner(String user) {
@@ -83,7 +84,7 @@ public final class GroupOptions {
   /// Sets the number of the group's voters. The cluster chooses their nodes, and spreads them over
   /// the zones. If the cluster has fewer nodes than that, each node gets a voter.
   ///
-  /// @param count at most 9; 0 for the voters of `default`
+  /// @param count at most 9; 0 to use the same voters as the group `default`
   public GroupOptions replicas(int count) {
     if (count < 0) {
       throw new IllegalArgumentException("the number of replicas must not be negative: " + count);

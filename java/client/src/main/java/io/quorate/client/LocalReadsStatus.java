@@ -6,7 +6,8 @@ import java.time.Duration;
 ///
 /// @param delay zero if they are off
 /// @param suggestedDelay zero if the replicas are near each other, or the group has no leader
-/// @param localReads the linearizable reads of about the last ten seconds that began at once
+/// @param localReads the number of linearizable reads in about the last ten seconds that needed no
+///   wait
 /// @param waitingReads the linearizable reads of that time that had to wait for a round trip or a
 ///   write
 

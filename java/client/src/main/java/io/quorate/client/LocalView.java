@@ -110,8 +110,8 @@ public final class LocalView implements AutoCloseable {
     return loaded().copy().size();
   }
 
-  /// Returns the follower that holds the view's keys. Throws if the keys have not been loaded yet,
-  /// because an empty answer would claim that they do not exist.
+  /// Returns the `RangeFollower` that holds the view's keys and keeps them current. Throws if the
+  /// keys have not been loaded yet, because an empty answer would claim that they do not exist.
   private RangeFollower loaded() {
     if (!isLoaded()) {
       throw new QuorateException.Refused(

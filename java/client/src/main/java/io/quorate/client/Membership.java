@@ -132,7 +132,8 @@ public final class Membership {
   /// with `FAILED_PRECONDITION`. The call can be repeated.
   ///
   /// @param members their names, or their ids in hexadecimal; none to only list them
-  /// @return all nodes of the old cluster, except for the forced one
+  /// @return all nodes of the old cluster, except for the one that was started with
+  ///   `--force-new-cluster`
   public List<FormerMember> retire(List<String> members) {
     var request = RetireRequest.newBuilder().addAllMembers(members).build();
     return calls.write(MembersGrpc.getRetireMethod(), request).getNodesList().stream()

@@ -242,8 +242,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return lock(name, LEASE, new LockListener() {});
   }
 
-  /// Returns a lock with a custom lease, which is the time after which the lock of a lost program
-  /// is released. The cluster lengthens a lease that is too short for it.
+  /// Returns a lock with a custom lease, which is the time after which the lock is released if the
+  /// program has died or is cut off. The cluster lengthens a lease that is too short for it.
   ///
   /// @param lease in whole seconds
   /// @param listener is called when the lock is lost
@@ -281,8 +281,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return election(name, LEASE);
   }
 
-  /// Returns an election with a custom lease, which is the time after which a lost leader is
-  /// replaced, in whole seconds.
+  /// Returns an election with a custom lease, in whole seconds. The lease is the time after which a
+  /// leader that has died or is cut off is replaced.
   public Election election(String name, Duration lease) {
     return new Election(calls, name, lease);
   }

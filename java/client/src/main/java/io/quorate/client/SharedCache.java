@@ -319,7 +319,8 @@ public final class SharedCache<V> implements AutoCloseable {
       if (present != null) {
         return Optional.of(present);
       } else if (found.isChanging()) {
-        // reports success, as if the open change had evicted the new value at once
+        // A change of the key's source is open, so nothing is stored. The call reports success, as
+        // if that change had evicted the new value at once.
         return Optional.empty();
       } else if (writes.run(task -> protocol.storeOnce(task, found, bytes))) {
         counters.puts.increment();

@@ -7,7 +7,8 @@ import java.lang.management.ManagementFactory;
 /// takes memory only as it fills.
 ///
 /// @param storage RocksDB's blocks, indexes, filters and write buffers, outside the heap
-/// @param versions the live versions of the keys in the large groups; at first in `default`
+/// @param versions the cache of the keys' live versions in the groups that get the large caches; at
+///   first that is `default`
 /// @param values the frequently read values of those groups
 /// @param otherGroups the versions and values of all other groups together
 /// @param pointers the locations of large values in their files, for all groups

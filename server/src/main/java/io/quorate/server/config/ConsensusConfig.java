@@ -33,7 +33,7 @@ public record ConsensusConfig(
         election);
   }
 
-  /// The first era of a new cluster.
+  /// Returns the first era of a new cluster, which fixes its initial protocol and options.
   public FirstEra firstEra() {
     return new FirstEra(
         protocol.orElse(DEFAULT_PROTOCOL), List.of(), options.orElse(Era.Options.DEFAULT));

@@ -149,7 +149,8 @@ public record Endpoint(String url, String host, int port) {
     return parts.group(1).replaceAll("[\\[\\]]", "");
   }
 
-  /// Whether a flag may have port 0. That is not allowed in the URLs that other nodes connect to.
+  /// Whether the URLs of a flag may have port 0, which stands for any free port. That is not
+  /// allowed in the URLs that other nodes connect to.
   private static boolean mayHaveAnyPort(String flag) {
     return flag.startsWith("listen-") || flag.equals("advertise-client-urls");
   }

@@ -55,8 +55,9 @@ public record Membership(Members members, long self) {
   }
 
   /// Derives the members for a directory of an earlier version, which has no file of members. It
-  /// tries candidates until the ids match the stored identity. The ids depend on the token, which
-  /// may have included quotes, and on the URLs, which are known if there is only one node.
+  /// tries possible lists of members until their ids match the stored identity. The ids depend on
+  /// the token, which may have included quotes, and on the URLs, which are known if there is only
+  /// one node.
   private static @Nullable Membership ofEarlierVersion(ServerConfig config, Identity identity) {
     for (var quote : List.of("", "\"", "'")) {
       var token = quote + config.cluster().token() + quote;
@@ -94,8 +95,8 @@ public record Membership(Members members, long self) {
       if (!isSelf
           && member.name().equals(config.name())
           && !kept.label(own).equals(config.name())) {
-        // The data belong to another member than the configured name says, so the start will refuse
-        // them.
+        // The configured name belongs to a different member than the one whose data are stored
+        // here, so the start of the node will refuse the data.
         self = member.id();
       }
     }

@@ -9,7 +9,8 @@ import java.util.Optional;
 /// @param superUsers the identities that pass all ACLs
 /// @param isRequired whether a connection without a `sasl` identity can do nothing
 /// @param keepsFailedClients whether a connection stays open after its SASL exchange has failed
-/// @param allowsBoth whether passwords are valid beside a keytab
+/// @param allowsBoth whether logins by password stay enabled if the JAAS section also has a
+///   Kerberos keytab
 public record SaslConfig(
     Path jaasFile,
     String section,

@@ -89,10 +89,10 @@ public record ServerConfig(
   /// The settings for the journal and the stores.
   ///
   /// @param snapshotBytes journal size after which the store is flushed
-  /// @param quotaBackendBytes storage size of a group from which puts are refused; negative for no
-  ///   limit
+  /// @param quotaBackendBytes the storage size at which a group begins to refuse puts; negative for
+  ///   no limit
   /// @param corruptCheckTime the pause between two comparisons of all nodes' data; zero for never
-  /// @param catchUpRate bytes per second that the node receives as images
+  /// @param catchUpRate bytes per second that the node receives in snapshot transfers
   public record Storage(
       long snapshotBytes,
       long segmentBytes,
@@ -176,7 +176,8 @@ public record ServerConfig(
   ///
   /// @param extensiveMetrics whether to measure durations by method
   /// @param slowCall the duration above which a call is slow
-  /// @param slowApply the threshold for the part of a call's time in which it reads or applies
+  /// @param slowApply the threshold above which a call counts as slow for the time that it spends
+  ///   reading the store or being applied
   public record Monitoring(
       boolean extensiveMetrics,
       String logLevel,

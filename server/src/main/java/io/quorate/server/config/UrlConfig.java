@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 /// The URLs of a node.
 ///
 /// @param advertiseClient URLs under which clients reach the node
-/// @param takeOver listen URLs for clients, which etcd holds until the cut-over of a move
+/// @param takeOver listen URLs for clients, which etcd holds until the cut-over of a migration from
+///   etcd
 /// @param listenHttp separate URLs for HTTP clients; empty if they share the client URLs
 /// @param listenMetrics additional URLs for health and metrics
 public record UrlConfig(

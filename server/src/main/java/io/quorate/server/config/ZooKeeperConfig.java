@@ -20,7 +20,8 @@ import javax.security.auth.x500.X500Principal;
 /// @param maxRequestBytes 0 if only the limit of all clients applies
 /// @param maxClientConnections the limit of connections for each address and port; 0 for no limit
 /// @param sasl empty if SASL is off
-/// @param allowsAclBypass whether strangers may use protected trees at the client port
+/// @param allowsAclBypass whether any host may use trees with ACLs through etcd's client port while
+///   authentication is off
 public record ZooKeeperConfig(
     List<Url> listen,
     Duration maxSessionTimeout,
@@ -41,7 +42,7 @@ public record ZooKeeperConfig(
   /// A listen URL. It names at most one group, because a client never sends its chroot.
   ///
   /// @param group the group that the URL names. If it names none, this is `default`, which stands
-  ///   for the home group of each client's user
+  ///   for the group that each client's user owns
   /// @param user the user of clients without a certificate
   public record Url(Endpoint endpoint, String group, Optional<String> user) {
     /// Whether all tenants share this URL, which is so if it names no group.

@@ -15,7 +15,8 @@ final class DiskFile implements Disk.File {
   private static final ThreadLocal<ByteBuffer> BUFFERS =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER));
 
-  /// A new file is filled in steps of this size with pauses, so that flushes are not delayed.
+  /// A new file is filled in steps of this size, with a pause after each step, so that filling it
+  /// does not delay the flushes of other files.
   private static final int STEP = 1 << 20;
 
   private static final long REST_MILLIS = 4;

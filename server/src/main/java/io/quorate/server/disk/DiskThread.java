@@ -28,8 +28,8 @@ public final class DiskThread {
     this.failed = failed;
   }
 
-  /// Creates a variant that runs each task on its own virtual thread, so the tasks do not run in
-  /// order.
+  /// Creates a `DiskThread` that runs each task on its own virtual thread, so the tasks do not run
+  /// in order.
   public static DiskThread perTask(String name, Consumer<Throwable> failed) {
     var threads = Thread.ofVirtual().name("quorate-" + name).factory();
     return new DiskThread(Executors.newThreadPerTaskExecutor(threads), failed);

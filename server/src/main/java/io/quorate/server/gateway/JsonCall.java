@@ -32,8 +32,8 @@ final class JsonCall extends ImitatedCall
   private static final Pattern METADATA =
       Pattern.compile("(?i)(?:" + METADATA_PREFIX + "|(?=quorate-))([a-z0-9_.-]+)(?<!-bin)");
 
-  /// Matches binary headers with Quorate's prefix. Quorate has no such key, so the call is refused
-  /// like any other with an unknown key.
+  /// Matches the names of binary headers (`-bin`) with the prefix `quorate-`. Quorate defines no
+  /// binary header, so a call with one is refused like any other call with an unknown key.
   private static final Pattern OWN_BINARY =
       Pattern.compile("(?i)(?:" + METADATA_PREFIX + ")?quorate-[a-z0-9_.-]*(?<=-bin)");
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class JsonRequests {
   private static final Bytes EMPTY_OBJECT = Bytes.of("{}".getBytes(US_ASCII));
 
-  /// Reading continues up to this many bytes of later requests, to notice a client that has gone.
+  /// While a parsed request waits, up to this many bytes of later requests are still read, so that
+  /// the node notices if the client has gone.
   private static final int READ_AHEAD = 32 << 10;
 
   /// The call that takes the requests.
@@ -70,7 +71,8 @@ final class JsonRequests {
 
   void onIncompleteFrame(int bytes) {
     if (isClosed && bytes > READ_AHEAD) {
-      // The connection is aborted, because a closed call does not account for the frame's memory.
+      // The connection is aborted, because the call is closed, so the memory of the incomplete
+      // WebSocket frame would count in no client's account.
       exchange.abort();
     }
     frameBytes = bytes;

@@ -24,8 +24,8 @@ public interface Health {
   /// The reason why the node is permanently out of service, such as damaged files, or null.
   @Nullable String outOfService();
 
-  /// The reason why an undamaged node is out of service, or null. It may wait to join, for example,
-  /// so its liveness checks pass.
+  /// The reason why an undamaged node is out of service, or null. Such a node may be waiting to
+  /// join the cluster, for example, so its liveness checks still pass.
   default @Nullable String absence() {
     return null;
   }

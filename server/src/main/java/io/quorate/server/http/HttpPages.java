@@ -32,8 +32,8 @@ public final class HttpPages {
   interface Reader {
     void answer(Answer answer);
 
-    /// Runs a step of the page. An exception ends only this request, because pages do not change
-    /// the node.
+    /// Runs one step of the work that builds a page. An exception in that step fails only this
+    /// request, because pages do not change the node.
     void take(Runnable step);
   }
 
@@ -42,7 +42,8 @@ public final class HttpPages {
     /// Builds the page for one request, and passes it to the reader.
     ///
     /// @param query the values of the query parameters by name
-    /// @param reader runs the first step; the page must also run later steps through it
+    /// @param reader the recipient of the page. It runs this method, and the page must run any
+    ///   later step of its work through the reader too
     void show(Map<String, List<String>> query, Reader reader);
   }
 

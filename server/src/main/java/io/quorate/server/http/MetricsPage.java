@@ -33,7 +33,8 @@ final class MetricsPage implements HttpPages.Page {
   private void answerAll() {
     var readers = List.copyOf(waiting);
     waiting.clear();
-    // The text is written within a reader's step, so that an exception fails only the requests.
+    // The metrics text is produced inside `reader.take`, so that an exception fails only the
+    // waiting requests and not the node.
     var answer = Suppliers.memoize(() -> HttpPages.Answer.ok(TYPE, metrics.get()));
     for (var reader : readers) {
       reader.take(() -> reader.answer(answer.get()));

@@ -148,8 +148,9 @@ final class ReadyPages {
     }
     var next = selected.next();
     if (next.getKey().equals(ROLLOUT) && results.stream().anyMatch(each -> each.error != null)) {
-      // The rollout check is skipped if another check has failed. Once the rollout check has passed
-      // it always passes, so it must not pass while the node has no quorum.
+      // The check whether a rolling restart may continue (the rollout check) is skipped if another
+      // check has failed. Once the rollout check has passed it always passes, so it must not pass
+      // while the node has no quorum.
       runNext(selected, results, reader, done);
       return;
     }

@@ -228,8 +228,8 @@ final class LockCounts implements WriteObserver {
       return keys.size() - keys.values().stream().takeWhile(created -> created <= last).count();
     }
 
-    /// The highest create revision with which a shared or an exclusive key holds the lock. Later
-    /// keys wait.
+    /// Returns the highest create revision that a key may have and still hold the lock, for a
+    /// shared or an exclusive key. Keys that were created later wait.
     private long lastHolder(boolean isShared) {
       return isShared ? first(exclusive) : Math.min(first(exclusive), first(shared));
     }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongBiFunction;
 
-/// The metrics of store, watches, leases and locks (etcd-P2 to P5). The metrics of etcd show the
-/// group `default`, unless they count calls.
+/// The metrics of store, watches, leases and locks (etcd-P2 to P5). The metrics with etcd's names
+/// describe only the group `default`, except for those that count calls.
 final class StoreMetrics {
   private final NodeMetrics metrics;
   private final ServerMetrics.Sources sources;

@@ -24,8 +24,8 @@ final class Accepted extends ChannelInboundHandlerAdapter implements Network.Gre
   private boolean greeted;
   private boolean welcome;
 
-  /// Whether a message has arrived on this link. A node that rejects the answer to its hello sends
-  /// no message, and keeps reconnecting.
+  /// Whether a message has arrived on this link. If the connecting node rejects this node's answer
+  /// to its hello (the handshake), it sends no message and keeps reconnecting.
   private boolean isUsed;
 
   private long from;

@@ -42,9 +42,9 @@ final class Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
   private static final long FIRST_DELAY_MILLIS = 5;
 
-  /// The longest delay between attempts; the actual wait takes up to twice as long. It is short,
-  /// because a founding node without data must get a hello while it listens for signs of a running
-  /// cluster.
+  /// The longest delay between attempts to connect; the actual wait takes up to twice as long. It
+  /// is short, because a node without data listens only for a limited time for signs of a running
+  /// cluster before it founds a new one, and this node's hello must reach it in that time.
   private static final long LAST_DELAY_MILLIS = 500;
 
   /// The first interval between the pings of a new link. It is shorter than the regular interval,
@@ -80,8 +80,9 @@ final class Dialer {
   /// a proxy's, so a failure there says nothing about the node.
   private boolean isGuess;
 
-  /// Whether an address of the present URL has refused the connection. Its other addresses may be
-  /// unreachable, which says nothing about the node.
+  /// Whether one of the IP addresses of the URL being tried has refused the connection. The refusal
+  /// is remembered because the URL's other addresses may be unreachable, which says nothing about
+  /// the node.
   private boolean isRefused;
 
   /// The addresses at which the last connection has timed out.
@@ -130,8 +131,9 @@ final class Dialer {
     connect(url, all.get(addressAt));
   }
 
-  /// The source of the node's open link to this node, with the port of a URL. Empty if the URL has
-  /// an IP address, which cannot be outdated.
+  /// Returns the IP address from which the other node has opened its link to this node, combined
+  /// with the port of the given URL. The result is empty if the URL has an IP address, which unlike
+  /// a DNS answer cannot be outdated.
   private Optional<InetSocketAddress> sourceAt(Endpoint url) {
     return network
         .sourceOf(node)
@@ -290,12 +292,13 @@ final class Dialer {
 
     private long pingNanos = FIRST_PING_NANOS;
 
-    /// Whether the unanswered ping is a regular one, which ends a sample of the round trip. The
-    /// additional pings on a lagging link do not form samples of their own, because the lag would
-    /// then soon be mistaken for distance.
+    /// Whether the unanswered ping is a regular one, whose answer adds a sample to the estimate of
+    /// the round-trip time. The additional pings on a lagging link add no samples of their own,
+    /// because the lag would then soon be mistaken for distance.
     private boolean isRegular;
 
-    /// The shortest ping since the last regular one.
+    /// The shortest round-trip time of any ping since the last regularly scheduled ping was
+    /// answered.
     private long shortest = Long.MAX_VALUE;
 
     private boolean isFastPingPlanned;

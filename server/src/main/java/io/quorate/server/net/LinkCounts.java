@@ -59,7 +59,8 @@ public final class LinkCounts {
     return broken;
   }
 
-  /// Round trips between the event loops.
+  /// Returns the histogram of the round-trip times between the event loops of this node and the
+  /// other node.
   public DurationHistogram roundTrips() {
     return roundTrips;
   }

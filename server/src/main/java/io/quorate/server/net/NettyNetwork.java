@@ -223,7 +223,8 @@ public final class NettyNetwork implements Network {
     }
   }
 
-  /// Sets how the log and the status name other nodes. Asked on the loop.
+  /// Sets the function that gives other nodes their names in the log and the status. The function
+  /// is called on the loop.
   public void nameBy(LongFunction<String> labels) {
     names = labels;
   }

@@ -53,8 +53,9 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     return directory.resolve(group + SNAPSHOT);
   }
 
-  /// The file of a group, with a suffix that has a bit for each capital letter of the name. It
-  /// cannot collide with another group's file, because no group has a tilde in its name.
+  /// Returns the snapshot file of a group under its alternative name, whose suffix is a bit mask of
+  /// the capital letters in the group's name. It cannot collide with another group's file, because
+  /// the suffix begins with a tilde, which no group has in its name.
   private static Path suffixedFile(Path directory, String group) {
     long capitals = 0;
     for (int i = 0; i < group.length(); i++) {
@@ -95,8 +96,8 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     return taken;
   }
 
-  /// Undoes [#prepare], unless the directory has other files. The marker then stays, because only
-  /// it lets the next save use the directory.
+  /// Undoes [#prepare], unless the directory has other files. In that case the marker file stays,
+  /// because the next save accepts a non-empty directory only if it has that marker.
   ///
   /// @param isNew whether [#prepare] has created the directory
   public static void abandon(Path directory, ExclusiveFile marker, boolean isNew)

@@ -87,8 +87,9 @@ public final class EtcdExport {
         file.size(), HexFormat.of().formatHex(checksum.toArray()), users.isEnabled(), omitted);
   }
 
-  /// Writes the current and the compacted revision. etcd does not support a gap in the revisions,
-  /// so the file schedules a compaction up to the end of the gap, which etcd runs at its start.
+  /// Writes the current and the compacted revision. Quorate's revisions may have a gap, which etcd
+  /// does not support. So the file schedules a compaction up to the end of the gap, which etcd runs
+  /// at its start.
   private void putRevisions(Meta.Revisions revisions) throws IOException {
     if (revisions.newest() > lastRevision) {
       // An empty record is added at the newest revision, because etcd and etcdutl take the current

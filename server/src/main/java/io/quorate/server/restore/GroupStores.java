@@ -35,7 +35,8 @@ import java.util.TreeMap;
 ///
 /// @param members the members of the new cluster
 /// @param self the id of the node that gets the stores
-/// @param bump the value of `--bump-revision`; empty to continue at the revision floor
+/// @param bump the value of `--bump-revision`; empty to continue at the revision floor, which is
+///   derived from the clock
 /// @param zones the zones of the old cluster's nodes, by their names. The new nodes report their
 ///   zones only when they run, so each is assumed to be in the zone of the old node with its name
 public record GroupStores(
@@ -46,8 +47,9 @@ public record GroupStores(
   public static final String GROUPS = "groups";
   private static final String FIRST = "1";
 
-  /// The name of the temporary directory for the store of a group that this node does not get. The
-  /// store exists only while the group's origin is computed.
+  /// The name of the temporary directory for the store of a group that this node does not host.
+  /// That store exists only to compute the group's origin, which identifies the snapshot that the
+  /// group was restored from.
   private static final String SCRATCH = "scratch";
 
   /// Provides a snapshot of each group.
@@ -128,9 +130,10 @@ public record GroupStores(
     return reader.finish(trailer, bump, GroupDirectory.EMPTY);
   }
 
-  /// Restores a group that this node does not host, only to compute its origin, which the directory
-  /// of groups needs. The origin depends on whether the group is the log of a state machine, and
-  /// only a store can tell that.
+  /// Restores a group that this node does not host, only to compute its origin: the number that
+  /// identifies the snapshot from which the group was restored. The directory of groups needs that
+  /// number. The origin depends on whether the group is the log of a state machine, and only a
+  /// store can tell that.
   private Restored restoreAndDiscard(GroupEntry entry, Source source, Path scratch)
       throws IOException, MalformedException {
     try (var engines = new RocksEngines(scratch)) {

@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /// cannot take part.
 ///
 /// @param config the configuration of the member
-/// @param bump the number to add to the revisions; empty to continue at the revision floor
+/// @param bump the number to add to the revisions; empty to continue at the revision floor, which
+///   is derived from the clock
 /// @param needsCertificates whether the member's first start must demand client certificates
 public record Restore(ServerConfig config, OptionalLong bump, boolean needsCertificates) {
   private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
@@ -56,8 +57,8 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
   /// journal may still be empty.
   public static final String RESTORED = "restored";
 
-  /// The marker file that says that only client certificates protected the restored data. The
-  /// node's first start deletes it.
+  /// The marker file that says that the restored data came from a cluster that was protected only
+  /// by client certificates. The node's first start deletes it.
   public static final String NEEDS_CERTIFICATES = "needs-certificates";
 
   /// Entries that a directory without data may contain.

@@ -47,9 +47,9 @@ public final class SnapshotUsers implements StoreImport.Sink {
     return !hasReachedKeys;
   }
 
-  /// The users for an etcd that takes the place of a group, from a snapshot of `default`. If the
-  /// group is a tenant's home, the cluster's administrators are left out, because the tenant may
-  /// get the file and must not see their passwords.
+  /// Returns the users to export when a group is converted for etcd. They are taken from a snapshot
+  /// of `default`. If the group belongs to a tenant, the cluster's administrators are left out,
+  /// because the tenant may get the file and must not see their passwords.
   public StoreImport.Users ofGroup(String name) throws MalformedException {
     int group = export.numberOf(name);
     var all = export.users();
@@ -80,7 +80,7 @@ public final class SnapshotUsers implements StoreImport.Sink {
     return new Role(name, kept.map(each -> each.in(Permission.DEFAULT_GROUP)).toList());
   }
 
-  /// The users of an etcd that takes the place of a tenant.
+  /// Returns the users and roles to export when a tenant's group is converted for etcd.
   public static StoreImport.Users ofTenant(TenantUsers tenant) {
     return withTenant(new StoreImport.Users(true, 1, List.of(), List.of()), tenant);
   }

@@ -23,7 +23,8 @@ final class DenseLookups {
   private final RocksIterator iterator;
   private final byte[] keyBuffer;
 
-  /// The steps that the iterator has saved so far, compared with lookups. It begins with a credit.
+  /// The time that the iterator has saved so far compared with individual lookups, measured in
+  /// iterator steps. It starts above zero, so that the iterator gets a chance.
   private int savedSteps = 4 * LOOKUP_STEPS;
 
   /// Prepares to look up keys of one length with an iterator.

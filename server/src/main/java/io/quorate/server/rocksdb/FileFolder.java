@@ -34,8 +34,8 @@ final class FileFolder implements Folder, AutoCloseable {
   /// the largest one of each thread.
   private static final int STEP = 256 << 10;
 
-  /// A direct buffer that is used in place of the JDK's own, so that reading an extent takes one
-  /// system call. An extent that is larger than the buffer takes two.
+  /// A direct buffer that is used in place of the JDK's own, so that reading a range of a file
+  /// takes one system call. A range that is larger than the buffer takes two.
   private static final ThreadLocal<ByteBuffer> BUFFER =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(32 << 10));
 

@@ -17,8 +17,9 @@ import org.rocksdb.LiveFileMetaData;
 /// option changes that. So keys of 1 MB would take as much memory as disk space. For keys that are
 /// not [long][Layout#LONG_KEY_BYTES], the copies take about 1 % of the size of their files.
 final class LongKeys {
-  /// A flush writes at least about this many bytes for each key that becomes the first or the last
-  /// one of a file. It gives the estimated chance that a long key becomes such a key.
+  /// The approximate minimum number of bytes that a flush writes for each key that becomes the
+  /// first or the last key of a file. A long key's length divided by this number estimates the
+  /// chance that it becomes such a key.
   private static final int BYTES_PER_FILE_END = 4 << 20;
 
   /// The length of the key prefix that names a key's group, if several groups share the engine.

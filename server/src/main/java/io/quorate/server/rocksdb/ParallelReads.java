@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// Reads many extents of files. While the kernel has them cached, the caller reads them alone. Once
-/// reads wait for the disk, other threads join in, because a disk serves several requests in about
-/// the time of one.
+/// Reads many byte ranges (extents) of files. While the kernel has them cached, the caller reads
+/// them alone. Once reads wait for the disk, other threads join in, because a disk serves several
+/// requests in about the time of one.
 final class ParallelReads {
   /// The instance for all stores of the process. Its threads end when they are idle.
   static final ParallelReads SHARED = new ParallelReads(System::nanoTime);

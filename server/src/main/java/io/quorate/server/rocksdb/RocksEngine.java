@@ -55,7 +55,8 @@ final class RocksEngine implements Engine {
   private static final String UNFLUSHED_MEMTABLES = "rocksdb.num-immutable-mem-table";
   private static final String RUNNING_FLUSHES = "rocksdb.num-running-flushes";
 
-  /// After this many checks in a row without a flush, RocksDB counts as having given up.
+  /// If this many consecutive checks find a failed flush and no new one running, RocksDB is
+  /// considered to have given up flushing.
   private static final long MAX_STUCK_CHECKS = SpaceRecovery.PATIENCE.toSeconds();
 
   /// Size of RocksDB's own files, such as MANIFEST and OPTIONS, in an empty database.
@@ -116,9 +117,9 @@ final class RocksEngine implements Engine {
   /// The number of bytes in the batches that were written since the last flush.
   private volatile long unflushed;
 
-  /// The lock that other threads hold while they check the database. Those threads do not count as
-  /// users, because the last user closes the database. A check could then be the one that closes
-  /// it, while the owner is already deleting its files.
+  /// The lock that other threads hold while they check the database. Such a check does not count as
+  /// a user of the database, because the last user closes it. If checks counted, a check could be
+  /// the one that closes the database, while the owner is already deleting its files.
   private final Object checks = new Object();
 
   private volatile boolean isClosed;
@@ -142,7 +143,8 @@ final class RocksEngine implements Engine {
   /// sequence number of its request.
   private final Map<Span, Long> held = new ConcurrentHashMap<>();
 
-  /// The erasures that wait for the end of older snapshots.
+  /// The requests to erase a deleted key range from all files, which wait until the snapshots that
+  /// are older than the request have been closed.
   private final Map<Span, Request> heldErasures = new ConcurrentHashMap<>();
 
   RocksEngine(Path path, RocksSettings settings, StorageTimes times, boolean isReadOnly)
@@ -376,8 +378,8 @@ final class RocksEngine implements Engine {
 
   /// Makes RocksDB replace its manifest, because the old one still holds the first and the last key
   /// of deleted files. RocksDB replaces a manifest only when it adds a change to one that is too
-  /// large. So this method lowers the size limit, and causes a change by deleting the empty range
-  /// once more.
+  /// large. So this method lowers the size limit, and causes a change by deleting the already
+  /// erased key range once more.
   ///
   /// @return the error message, if there was a failure
   private Optional<String> renewManifest(Bytes from, Bytes to) {

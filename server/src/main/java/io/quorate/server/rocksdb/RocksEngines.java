@@ -123,7 +123,8 @@ public final class RocksEngines implements Engines, AutoCloseable {
         return null;
       }
       var engine = new RocksEngine(path, settings, times, true);
-      // Lost files must be searched for, because RocksDB opens only some of its tables at once.
+      // Lost files must be searched for explicitly, because RocksDB opens only some of its table
+      // files when it opens a database.
       var lost = engine.findLostFile();
       if (lost.isPresent()) {
         engine.close();
@@ -203,8 +204,8 @@ public final class RocksEngines implements Engines, AutoCloseable {
     return opened.stream().flatMap(engine -> engine.findLostFile().stream()).findFirst();
   }
 
-  /// Admits a long key while its group holds less memory for such keys than is still free. So one
-  /// group cannot take all of that memory from the others.
+  /// Admits a long key only if its group uses less memory for long keys than is still free within
+  /// their shared limit. So one group cannot take all of that memory from the other groups.
   @Override
   public boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
     if (length <= Layout.LONG_KEY_BYTES) {

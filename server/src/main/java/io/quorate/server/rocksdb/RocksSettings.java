@@ -65,10 +65,10 @@ final class RocksSettings implements AutoCloseable {
   /// [#INDEX_FILES] triggers rewrites that level.
   private static final int INDEX_LEVEL = 2;
 
-  /// The delay for a needless rewrite of the files in the last level. When a snapshot is released,
-  /// RocksDB rewrites each file that was moved to the last level, in case it has entries that only
-  /// snapshots needed. Reads release snapshots all the time, and the files of a bulk load have no
-  /// such entries.
+  /// How long RocksDB must wait before it rewrites files in the last level, which is needless work
+  /// here. When a snapshot is released, RocksDB rewrites each file that was moved to the last
+  /// level, in case it has entries that only snapshots needed. Reads release snapshots all the
+  /// time, and the files of a bulk load have no such entries.
   private static final Duration LAST_LEVEL_DELAY = Duration.ofDays(1);
 
   /// A memtable's filter and blocks are small, because even an almost empty memtable allocates its
@@ -94,7 +94,8 @@ final class RocksSettings implements AutoCloseable {
   /// new file. By default, the manifest grows to 1 GiB.
   private static final long MAX_MANIFEST = 4L << 20;
 
-  /// RocksDB's default for the percentage by which a larger manifest may grow.
+  /// RocksDB's default for `max_manifest_space_amp_pct`, the percentage by which a manifest above
+  /// the size limit may grow before it is replaced.
   private static final String MANIFEST_GROWTH = "500";
 
   private final long longKeyBytes;

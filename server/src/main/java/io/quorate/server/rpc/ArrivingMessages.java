@@ -18,12 +18,12 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
   /// The length of a gRPC message's prefix: one byte for its compression, and four for its length.
   private static final int PREFIX_BYTES = 5;
 
-  /// The memory for each byte of input. A frame keeps the buffer into which it was read, and
-  /// usually fills half of it.
+  /// The bytes of memory that are counted for each byte of input. An HTTP/2 frame retains the whole
+  /// buffer into which it was read, and usually fills only half of it.
   private static final long BUFFER_FACTOR = 2;
 
-  /// The buffered input of all streams is surveyed after this much input, plus 64 bytes for each
-  /// stream.
+  /// The input that is buffered in all streams of a connection is added up again after this many
+  /// bytes have arrived, plus 64 bytes for each stream.
   private static final int SURVEY_BYTES = 256 << 10;
 
   private static final Context.Key<Tracer> TRACER = Context.key("quorate-arriving");
@@ -48,7 +48,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
   private long sinceSurvey;
   private boolean isSurveyPlanned;
 
-  /// The input of streams that do not ask for their next request, as of the last survey.
+  /// The memory of the buffered input of those streams whose calls are not asking for their next
+  /// request, as of the last time that it was added up.
   private long buffered;
 
   private ArrivingMessages(

@@ -42,7 +42,8 @@ record CallHead(
         caller, metadata, headers.get(CLIENT_VERSION), GrpcTimeout.nanosOf(headers));
   }
 
-  /// The head of a call within this multiplexed stream. It inherits none of the stream's metadata.
+  /// Returns the head of a call that is carried inside the multiplexed stream with this head. That
+  /// call inherits none of the stream's metadata.
   CallHead ofInner(Map<String, String> headers) {
     return new CallHead(
         caller,
@@ -54,7 +55,8 @@ record CallHead(
   /// Opens the charge, which counts the call's memory in its client's account. Called on the node
   /// loop.
   ///
-  /// @param end ends a call without a connection if it is evicted
+  /// @param end the action that ends the call if it is evicted to free memory; used only for a call
+  ///   without a connection
   Charge open(AccountTree accounts, long bytes, Runnable end) {
     var connection = caller.connection();
     var charge =

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
 ///   may name a user
 /// @param tenantUser the CN of a certificate that may name only a tenant's user; null if there is
 ///   none
-/// @param isDirect whether Quorate's client has made the HTTP/2 connection itself, and no proxy
+/// @param isDirect whether the HTTP/2 connection comes from Quorate's client itself, and not from a
+///   proxy
 /// @param group the group that the listen URL names; null if it names none
-/// @param isVouchedFor whether the client has a verified certificate, or the node's own address
+/// @param isVouchedFor whether the client has a verified certificate, or connects from the node's
+///   own address
 /// @param connection null for a caller in the node's process
 public record CallOrigin(
     String address,

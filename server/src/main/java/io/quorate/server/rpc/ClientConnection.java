@@ -23,7 +23,8 @@ public final class ClientConnection {
   /// The connection's account, or null until the node loop first needs it.
   private @Nullable Client client;
 
-  /// The requests whose size has changed in this turn of the connection's loop.
+  /// The arriving requests whose size has changed in the current iteration of the connection's
+  /// event loop.
   private final List<ArrivingRequest> changed = new ArrayList<>();
 
   private ClientConnection(Channel channel, AccountTree accounts, ClientLoops loops) {
@@ -93,8 +94,8 @@ public final class ClientConnection {
     onNode(() -> client().onSent(bytes));
   }
 
-  /// Reports a request to the node loop when all input of this turn is read. Most requests are
-  /// complete by then, and need no report.
+  /// Reports the size of an arriving request to the node loop, once the connection's loop has read
+  /// all input of its current iteration. Most requests are complete by then, and need no report.
   void reportLater(ArrivingRequest request) {
     if (changed.isEmpty()) {
       onOwnLoop(() -> {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The loops that own the connections of clients, and their links to the node loop.
 public final class ClientLoops {
   /// A client loop stops reading while this many bytes wait for the node loop. That bounds the
-  /// memory, and the length of the node's next turn.
+  /// memory, and the time that the node loop needs to handle the waiting input.
   private static final long WAITING_BYTES = 1 << 20;
 
   /// The mailboxes in both directions between a client loop and the node loop.

@@ -47,7 +47,8 @@ public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
   private final class Reads extends MaxMessageHandle {
     private int size = FIRST_BYTES;
 
-    /// The bytes that are being decoded; 0 if they are too few to be timed.
+    /// The number of bytes whose decoding is being timed; 0 if the current read is too small to be
+    /// timed.
     private int timedBytes;
 
     private long beganAt;

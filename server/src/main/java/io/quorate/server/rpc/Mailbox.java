@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /// Carries tasks from one loop to another, in order.
 ///
-/// The sender hands over all tasks of a turn together. The receiver takes one batch, and reads its
-/// sockets before it takes the next.
+/// The sender hands over all tasks from one iteration of its loop together. The receiver takes one
+/// batch, and reads its sockets before it takes the next.
 final class Mailbox {
   private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 

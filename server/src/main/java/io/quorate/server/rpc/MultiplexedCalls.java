@@ -46,7 +46,8 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   /// The calls without an answer, by id.
   private final Map<Long, UnaryCall> open = new HashMap<>();
 
-  /// The calls whose answers may still wait for the client.
+  /// The calls whose answers were sent on the stream, but may still be buffered because the client
+  /// has not read them.
   private final List<UnaryCall> unread = new ArrayList<>();
 
   private long lastId;

@@ -15,8 +15,9 @@ import io.netty.channel.SingleThreadEventLoop;
 final class OutputTurns extends ChannelOutboundHandlerAdapter {
   static final int TURN_BYTES = 128 << 10;
 
-  /// A connection that has waited longer than this for its turn may send proportionally more in it.
-  /// Otherwise the long iterations of an overloaded loop would starve even a modest client.
+  /// If a connection has waited longer than this to send the next portion of its output, that
+  /// portion may be proportionally larger. Otherwise the long iterations of an overloaded loop
+  /// would starve even a modest client.
   private static final long TURN_NANOS = 8_000_000;
 
   private static final int MAX_TURN_BYTES = 2 << 20;

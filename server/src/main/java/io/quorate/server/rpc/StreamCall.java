@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A call whose requests or responses are streams.
 final class StreamCall extends ServerCall.Listener<InputStream> implements StreamRpc.Responses {
-  /// Sees the messages of a call, and its end.
+  /// An observer of a call's requests and responses, and of its end.
   interface Tap {
     Tap NONE = new Tap() {};
 
@@ -69,7 +69,8 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   /// The events that wait for a later task. Further events have to follow them.
   private final ArrayDeque<Runnable> postponed = new ArrayDeque<>(1);
 
-  /// The events that were handled at once since the last postponed one.
+  /// The number of events that were handled immediately since an event was last postponed to a
+  /// later task.
   private int immediate;
 
   /// Creates the server's side of a streaming call.

@@ -42,7 +42,8 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   /// Creates the server's side of a unary call.
   ///
   /// @param node runs what the call does when it is cancelled
-  /// @param openCharge takes the action that ends the call if it is evicted
+  /// @param openCharge opens the record of the call's memory in its client's account, given the
+  ///   action that ends the call if it is evicted
   /// @param rpc handles the request and answers through this call
   UnaryCall(
       ServerCall<InputStream, Response> call,

@@ -4,8 +4,9 @@
 /// that loop too, or on one of the [ClientLoops]. In that case, a [CrossingCall] links it to the
 /// handler.
 ///
-/// A [ClientConnection] and each of its calls count in the node's accounts, until their last bytes
-/// have left. An [ArrivingRequest] counts before its call gets it.
+/// A [ClientConnection] and each of its calls count in the node's per-caller memory accounts until
+/// their last bytes have been sent. An [ArrivingRequest] counts the memory of a request before its
+/// call gets it.
 @NullMarked
 package io.quorate.server.rpc;
 

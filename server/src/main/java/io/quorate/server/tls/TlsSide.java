@@ -232,8 +232,8 @@ public final class TlsSide {
         use(mixed);
       }
     } catch (UsageException e) {
-      // The revocation list is as unusable as the other files, so the earlier files and the
-      // existing warning stay.
+      // The new revocation list is not usable either, so the earlier TLS files stay in use and the
+      // existing warning remains.
     }
   }
 

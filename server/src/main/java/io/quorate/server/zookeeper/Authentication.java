@@ -65,7 +65,8 @@ final class Authentication {
 
   private boolean hasLoggedIn;
 
-  /// The size of the request for which another thread prepares a login result; 0 if there is none.
+  /// The size of the SASL request that is queued or being processed on another thread; 0 if there
+  /// is none.
   private int busyBytes;
 
   /// Whether a login result has refused the client, which ends the connection.

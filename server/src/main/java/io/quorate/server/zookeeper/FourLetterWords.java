@@ -135,8 +135,9 @@ public final class FourLetterWords {
     return Optional.ofNullable(registry.named(url.group()))
         .filter(here -> here.group().leadership().leader() != null)
         .filter(here -> here.group().fitness().refusal() == null)
-        // A four-letter command has no user, and therefore no home group. A port that several trees
-        // share thus shows only the node, with its role in the group `default`.
+        // A four-letter command has no user from which to choose a tenant's group. So a port that
+        // the trees of several tenants share shows only the node itself, with its role in the group
+        // `default`.
         .map(here -> url.isShared() ? new Tree(Optional.of(here), 0, 0, 0, 0) : treeOf(here));
   }
 

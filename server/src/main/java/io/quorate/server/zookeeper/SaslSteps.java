@@ -22,7 +22,8 @@ final class SaslSteps {
   private final SaslAcceptor acceptor;
   private final Executor worker;
 
-  /// The waiting steps by client address, in the order of the addresses' turns. No set is empty.
+  /// The waiting SASL steps by client address, in the round-robin order in which the addresses are
+  /// served. No set is empty.
   private final SequencedMap<String, SequencedSet<Runnable>> waiting = new LinkedHashMap<>();
 
   SaslSteps(SaslAcceptor acceptor) {
@@ -42,7 +43,8 @@ final class SaslSteps {
     return acceptor.newExchange();
   }
 
-  /// Runs a step on the worker, when it is the turn of its address.
+  /// Queues a SASL step for the worker. The worker takes steps from the client addresses in
+  /// round-robin order.
   void add(String address, Runnable step) {
     synchronized (this) {
       waiting.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(step);

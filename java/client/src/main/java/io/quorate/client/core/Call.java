@@ -294,8 +294,8 @@ public final class Call<Q, A> {
   }
 
   /// The time at which the next attempt may start. The second attempt starts early if the first
-  /// node has fallen silent. Further ones do not, because two silent nodes more likely mean that
-  /// the group is electing a leader.
+  /// node has fallen silent. Later attempts do not start early, because two silent nodes more
+  /// likely mean that the group is electing a leader.
   private long nextStart() {
     var only = targets.size() == 1 ? newest : null;
     boolean mayHurry = kind.mayOverlap && waitAtNode == 0 && endpoints.count(task.view()) > 1;
@@ -480,8 +480,9 @@ public final class Call<Q, A> {
     void begin(long now) {
       newest = this;
       nextStart = now + patience;
-      // An attempt that may overlap with others gets a minimum time. Otherwise, if the timeout were
-      // below the latency, a call without a deadline would be repeated forever.
+      // An attempt that may run in parallel with other attempts gets a minimum timeout. Otherwise,
+      // if the configured timeout were below the latency, a call without a deadline would be
+      // repeated forever.
       due = now + Math.max(task.view().timeout(), kind.mayOverlap ? MIN_ATTEMPT : 0);
       connect();
     }
@@ -657,8 +658,8 @@ public final class Call<Q, A> {
 
     private void repeatAfterLogin() {
       if (waitAtNode == 0) {
-        // the request was refused on arrival; only a call that waits can be refused after its
-        // effect
+        // The attempt does not count as sent, because the node refused it on arrival. Only a call
+        // that waits at the node can be refused after it has taken effect.
         sent--;
       }
       abandon();

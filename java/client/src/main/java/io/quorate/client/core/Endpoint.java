@@ -31,8 +31,8 @@ final class Endpoint {
   private final String url;
   private final Set<Promise<Transport.Connection>> waiters = new LinkedHashSet<>();
 
-  /// The oldest and the newest attempt to connect. The oldest one stays, because it may only be
-  /// slow.
+  /// The pending attempts to connect: at most the oldest and the newest one. The oldest one is
+  /// kept, because it may only be slow.
   private final Deque<Dial> dials = new ArrayDeque<>();
 
   private Transport.@Nullable Connection connection;
@@ -56,7 +56,8 @@ final class Endpoint {
     return address;
   }
 
-  /// The address as a member would advertise it.
+  /// Returns the endpoint's address as a URL with a scheme, which is the form in which members
+  /// advertise their addresses.
   String url() {
     return url;
   }

@@ -68,7 +68,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
     return endpoint;
   }
 
-  /// A time before the node received the first request.
+  /// Returns a time that is known to lie before the node received this call's first request.
   Instants sent() {
     return sent;
   }
@@ -138,7 +138,8 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
       }
     }
     if (status == null) {
-      // checked again, because the header may have ended the group's history, and with it this call
+      // The status is checked again, because the response's header may have shown that the group's
+      // data were replaced, which ends this call.
       var shown = Optional.of(namespace == null ? response : namespace.removeFrom(response));
       if (isUnary) {
         unaryResponse = shown; // kept until the response's metadata have arrived

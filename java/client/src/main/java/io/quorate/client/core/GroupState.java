@@ -48,7 +48,8 @@ public final class GroupState {
   /// The group's number; negative until a node has answered.
   private int number = -1;
 
-  /// The latest era that a header has shown, from 0.
+  /// The latest era of the group that a response header has shown. Eras count the changes of
+  /// members and protocols, from 0.
   private long era;
 
   private long applyDelay;

@@ -5,7 +5,8 @@ import java.util.function.Consumer;
 /// One lifetime of a group's data, from its creation or restore to its deletion or replacement.
 /// Revisions, leases and sessions are meaningful only within one history.
 public final class History {
-  /// A task that is cancelled when this history ends.
+  /// A task that is cancelled when this history ends, that is, when the group's data are deleted or
+  /// replaced.
   private final Task life;
 
   private long seenRevision;

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /// Reads at the consistency level of a task's view, and writes with or without a session.
 public final class KeyValueCalls {
-  /// After this time, a sequential read checks the group's history. The read may be waiting for a
-  /// revision that belongs to data which have been replaced.
+  /// A sequential read that has waited for this long checks whether the group's data were replaced.
+  /// If they were, the read may be waiting for a revision of the old data.
   private static final long SUSPICIOUS_WAIT = 500 * Loop.MILLISECOND;
 
   /// The maximum nesting depth of a transaction. Encoding a deeper one could overflow the stack of

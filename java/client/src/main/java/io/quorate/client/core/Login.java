@@ -67,7 +67,8 @@ final class Login {
     return !attempt.hasEnded();
   }
 
-  /// Whether a new login may cure a failure. If so, the refused [Pass] is not used again.
+  /// Whether a new login may cure a failure. If so, the login result ([Pass]) that the node has
+  /// refused is not used again.
   ///
   /// @param sent the pass of the call that failed
   boolean recovers(Pass sent, CallError why) {

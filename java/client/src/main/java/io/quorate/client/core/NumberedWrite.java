@@ -27,7 +27,8 @@ public final class NumberedWrite {
 
   private static final Promise<Done> FINISHED = Promise.done();
 
-  /// What a caller needs of an answer. A repeated answer above 4 KiB is cut to its summary.
+  /// How much of a write's answer the caller needs. If a write is repeated and its stored answer
+  /// exceeds 4 KiB, the node returns only a summary of that answer.
   public enum Needs {
     WHOLE_ANSWER,
     /// The caller needs only the revision, and whether a transaction succeeded.
@@ -126,7 +127,8 @@ public final class NumberedWrite {
         .with(Headers.SESSION, session.id() + "/" + number + "/" + session.acknowledged());
   }
 
-  /// Sends the write until it has a final answer. If none comes, it settles the write.
+  /// Sends the write until it has a final answer. If none comes, it asks the cluster to cancel the
+  /// write unless the write has already taken effect.
   public <Q, A> Promise<A> send(Task task, MethodDescriptor<Q, A> method, Q request, Needs needs) {
     var persistent = task.persistent();
     long settling = Math.min((task.deadline() - task.now()) / 4, MAX_SETTLING);
@@ -164,9 +166,9 @@ public final class NumberedWrite {
         });
   }
 
-  /// Whether a refused commit may still take effect. Any node can drive a transaction across
-  /// groups, so the refusal of one node, such as for its full disk, is final only when the
-  /// transaction is settled.
+  /// Whether a refused commit may still take effect. Any node can complete a transaction across
+  /// groups. So one node's refusal, for example because its disk is full, is final only once the
+  /// session has stored the outcome of the commit.
   private static boolean mayBeDrivenElsewhere(
       Call<?, ?> call, MethodDescriptor<?, ?> method, CallError why) {
     return method.equals(TransactionsGrpc.getCommitMethod())

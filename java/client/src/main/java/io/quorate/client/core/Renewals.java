@@ -39,8 +39,9 @@ public final class Renewals {
     this.renewed = Instants.now(task.core().loop());
   }
 
-  /// Keeps a lease of the program alive. A client that has never reached a node fails as with any
-  /// other call, because its endpoints are probably wrong.
+  /// Keeps a lease of the program alive. If the client has never reached a node, the first renewal
+  /// times out like any other call instead of being retried forever, because the endpoints are
+  /// probably wrong.
   public static void keepAlive(Task task, long id, Listener listener) {
     new Renewals(task, id, listener).renew(task.core().wasAnswered() ? task.endless() : task);
   }

@@ -22,8 +22,8 @@ final class Session {
   private long last;
   private long acknowledged;
 
-  /// The acknowledged number that was last sent to the store. Each write carries the number that is
-  /// acknowledged when it begins.
+  /// The acknowledged sequence number at the time when the latest write began. Each write carries
+  /// that number to the store, which then drops the answers up to it.
   private long told;
 
   private boolean isAcknowledgementPlanned;
@@ -76,9 +76,9 @@ final class Session {
     }
   }
 
-  /// Acknowledges the last answers with a call of its own. Usually the next write does that. This
-  /// call is for a burst that no write follows, so that an idle session keeps at most one answer in
-  /// the store.
+  /// Tells the store in a separate call that the latest answers are no longer needed. Usually the
+  /// next write carries that acknowledgement. The separate call covers a burst of writes that no
+  /// further write follows, so that an idle session keeps at most one answer in the store.
   private void acknowledge() {
     isAcknowledgementPlanned = false;
 

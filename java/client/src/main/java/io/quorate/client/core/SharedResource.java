@@ -47,7 +47,8 @@ public final class SharedResource<T> {
     private CallError lastError = CallError.late("the cluster");
 
     Creation(Task first) {
-      // the first caller's timeout decides how soon the next node is tried
+      // The creation uses the first caller's timeout, which decides how soon the next node is
+      // tried.
       long timeout = first.view().timeout();
 
       own = first.core().begin(first.view().inBackground().within(timeout)).endless();

@@ -5,7 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A piece of work with one deadline for all its steps. Cancelling it fails the present step and
-/// all later ones. Derived tasks are cancelled together, except for a [#child].
+/// all later ones. Cancelling a task that was derived from another one cancels both, unless it is a
+/// [#child].
 public final class Task {
   /// The additional time for a [#change]. A node holds such a call for at most 30 seconds before it
   /// answers.
@@ -163,8 +164,8 @@ public final class Task {
   }
 
   /// Makes a repeatable call that changes members, protocol or options. The node answers only when
-  /// the group has entered its next era, so the call's deadline is later than the deadline of this
-  /// task.
+  /// the change has taken effect in the group, so the call's deadline is later than the deadline of
+  /// this task.
   public <Q, A> Promise<A> change(MethodDescriptor<Q, A> method, Q request) {
     return until(deadline + CHANGE_WAIT)
         .call(Call.Kind.IDEMPOTENT_WRITE, method, request)

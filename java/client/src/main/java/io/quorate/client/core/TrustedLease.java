@@ -50,9 +50,9 @@ public final class TrustedLease {
   private final Renewals renewals;
   private final Set<User> users = new LinkedHashSet<>();
 
-  /// The numbers in the names of keys that are certainly deleted. New keys reuse these names,
-  /// because a read of a queue has to skip each distinct deleted key until the history is
-  /// compacted.
+  /// The numbers that were used in the generated names of this lease's keys, and whose keys are
+  /// certainly deleted. New keys reuse these names, because a read of a queue has to skip each
+  /// distinct deleted key until the history is compacted.
   private final Deque<Integer> freeNumbers = new ArrayDeque<>();
 
   private final Set<ByteString> keys = new LinkedHashSet<>();

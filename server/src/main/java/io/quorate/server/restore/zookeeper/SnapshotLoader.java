@@ -95,7 +95,8 @@ final class SnapshotLoader {
     return tree;
   }
 
-  /// ZooKeeper's zxid when it finished the snapshot; 0 unless the file has it intact.
+  /// Reads the zxid that ZooKeeper had reached when it finished the snapshot. Returns 0 if the file
+  /// lacks that zxid, or if it is damaged.
   private long zxidAtTheEnd() throws IOException {
     var rest = ByteBuffer.wrap(unpacked.readNBytes(DIGEST_BYTES + LAST_ZXID_BYTES));
     int seal = rest.limit() - SEAL_BYTES;

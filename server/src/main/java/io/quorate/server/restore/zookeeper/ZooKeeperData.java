@@ -179,7 +179,8 @@ public final class ZooKeeperData {
     long epoch = logs.firstKey() >> Integer.SIZE;
     if (epoch > 1) {
       if (firstDamage != null) {
-        // The damaged snapshot may hold the writes of earlier epochs, which the logs lack.
+        // The import fails, because the damaged snapshot may hold writes of earlier epochs that the
+        // logs lack.
         throw firstDamage;
       }
       losses.add(
@@ -248,7 +249,8 @@ public final class ZooKeeperData {
     return List.copyOf(warnings);
   }
 
-  /// Why acknowledged writes may be missing, although the operator has named directories.
+  /// Returns the reasons why the imported data may lack acknowledged writes, even though the
+  /// operator has named ZooKeeper's directories and not just a single snapshot.
   public List<String> losses() {
     return List.copyOf(losses);
   }

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <V> the type of decoded values
 public final class CacheProtocol<V> {
-  /// The claim with which a client takes its turn to load a key. If that client dies, other clients
-  /// wait until this lease has expired.
+  /// The value and the lease duration of the key with which a client queues for the right to load a
+  /// cache entry. If that client dies, other clients wait until this lease has expired.
   private static final Acquirable.Claim LOAD = new Acquirable.Claim(ByteString.EMPTY, 10);
 
   private final CacheKeys keys;
@@ -238,9 +238,9 @@ public final class CacheProtocol<V> {
         });
   }
 
-  /// Returns a miss with which a client that has begun a change can later store its result. An
-  /// overlapping change of another client is either open at this read, or writes an eviction marker
-  /// later. In both cases, the result is not stored.
+  /// Returns a cache miss that lets a client store the new value of a key after its own change of
+  /// the source data. An overlapping change of another client is either open at this read, or
+  /// writes an eviction marker later. In both cases, the result is not stored.
   ///
   /// @param key null for all keys
   public Promise<Reading<V>> readInChange(Task task, @Nullable String key, ChangeHold hold) {

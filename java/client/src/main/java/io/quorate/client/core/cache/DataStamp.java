@@ -22,8 +22,9 @@ final class DataStamp {
     this.keys = keys;
   }
 
-  /// Returns a history in which the entries are valid, after clearing the cache if its stamp does
-  /// not match. Only the first call in each history asks a node.
+  /// Returns the group's current [History] once the cache's entries are known to be valid in it. If
+  /// the stored stamp shows that the data were restored, the cache is cleared first. Only the first
+  /// call in each history asks a node.
   Promise<History> check(Task task) {
     var history = task.group().history();
     if (history.equals(checked)) {
@@ -39,7 +40,8 @@ final class DataStamp {
         })
         .then(done -> {
           checked = history;
-          // checks again, because these answers may have shown that the data were replaced
+          // The stamp is checked again, because the responses above may have shown that the group's
+          // data were replaced.
           return check(task);
         });
   }

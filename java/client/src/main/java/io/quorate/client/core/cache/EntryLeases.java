@@ -14,8 +14,9 @@ import io.quorate.client.core.Task;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/// The leases on which the entries of a cache expire. All entries that a client stores within a
-/// window share one lease, which lasts for the window and the time to live. It is never renewed.
+/// The leases that make the entries of a cache expire. All entries that a client stores within one
+/// time interval share one lease, whose TTL is the length of that interval plus the entries' time
+/// to live. The lease is never renewed.
 final class EntryLeases {
   private static final int WINDOWS_PER_LIFE = 10;
 

@@ -98,7 +98,8 @@ final class Invalidator<V> {
     ofKey.add(read);
     result.handle(
         reading -> {
-          // so that no later lookup returns an older value than this read
+          // Older local copies are discarded, so that no later lookup returns an older value than
+          // this read.
           invalidate(key, reading.revision);
           if (reading.isHit() && reading.revision >= read.oldestUsable) {
             copies.add(reading);

@@ -58,7 +58,8 @@ public final class LocalCopies<V> {
   }
 
   private void makeRoom(long needed) {
-    // second chances are limited, because other threads could keep all copies in use
+    // The number of second chances for recently used copies is limited, because other threads could
+    // keep marking all copies as used.
     int chances = queue.size();
     while (bytes + needed > maxBytes) {
       var oldest = queue.values().iterator().next();

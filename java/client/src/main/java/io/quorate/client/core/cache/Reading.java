@@ -50,7 +50,8 @@ public final class Reading<V> {
     return Optional.ofNullable(oldestChange);
   }
 
-  /// Returns a miss for another key, with the history and the revision of this reading.
+  /// Returns a miss for another key, which refers to the same revision of the group's data as this
+  /// reading.
   public <T> Reading<T> missOf(String other) {
     return new Reading<>(other, history, revision, null, isChanging);
   }

@@ -32,7 +32,7 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
   /// @param protocol the protocol of the group, if the copy creates it; empty for the protocol of
   ///   `default`
   /// @param host the program's host and process, for operators
-  /// @param logBytes the least size of the log between two snapshots
+  /// @param logBytes the minimum number of bytes by which the log grows between two snapshots
   /// @param warnings takes failures after which the copy continues, on any thread
   public record Settings(
       String protocol,

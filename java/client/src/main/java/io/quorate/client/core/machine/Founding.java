@@ -23,7 +23,8 @@ import java.util.Optional;
 /// Finds the [Head] of a machine, which names its type and its latest snapshot. Creates the group
 /// and the head if they are missing.
 final class Founding {
-  /// The feature level from which the store protects the log.
+  /// The lowest feature level at which the store protects the keys and the history that form a
+  /// machine's log.
   private static final long LEVEL = 9;
 
   private static final long LEVEL_PAUSE = 50 * Loop.MILLISECOND;
@@ -95,9 +96,10 @@ final class Founding {
         .then(found -> found.map(Promise::of).orElseGet(() -> Promise.failed(hasKeys)));
   }
 
-  /// Waits until the group has the feature level that protects the log, because a node of 0.8.0
-  /// accepts writes before that. A new group has that level within moments, but a new cluster only
-  /// when all its nodes have started. The call also detects that the server is an etcd.
+  /// Waits until the group has the feature level at which the store protects a machine's log,
+  /// because a node of version 0.8.0 accepts writes before that. A new group has that level within
+  /// moments, but a new cluster only when all its nodes have started. The call also detects that
+  /// the server is an etcd.
   private static Promise<Done> awaitLevel(Task task) {
     var reached = new Promise<Done>();
     askLevel(task, false, reached);

@@ -85,7 +85,7 @@ public record MachineStatus(
     return copy.position.stream().map(position -> Math.max(0, log.commands - position)).findFirst();
   }
 
-  /// The version that the running copies have agreed on, or will within a second.
+  /// The machine version that the running copies have agreed on, or will agree on within a second.
   ///
   /// @return empty if no copy runs. Then only the log knows whether the version has risen since the
   ///   snapshot

@@ -41,7 +41,7 @@ final class Outbox<A extends @Nullable Object> {
   private long waitingBytes;
   private long sent;
 
-  /// The version that the next bundle raises the machine to; 0 for none.
+  /// The version to which the next [Bundle] of commands raises the machine; 0 if it raises nothing.
   private int version;
 
   private @Nullable Flight flight;
@@ -174,8 +174,9 @@ final class Outbox<A extends @Nullable Object> {
 
   /// Called when the copy has received a bundle from the log.
   ///
-  /// @return the callers of the bundle's commands, if it is the bundle that this copy has under
-  ///   way. The caller of this method must then call [#onLanded]
+  /// @return the replies for the callers of the bundle's commands, if it is the bundle that this
+  ///   copy has sent and is waiting for; otherwise empty. If replies are returned, [#onLanded] must
+  ///   be called later
   Optional<List<Reply<A>>> claim(Bundle bundle) {
     if (flight == null || bundle.writer() != writer || bundle.number() != sent) {
       return Optional.empty();

@@ -7,7 +7,8 @@ public final class Pending {
   private final Reply<?> reply;
   private final long deadline;
 
-  /// The effect that is reported to the caller if the call fails at this moment.
+  /// What the caller is told about the command's effect (none, unknown or applied) if the call
+  /// fails at this moment.
   private CallError.Effect effect = CallError.Effect.NONE;
 
   Pending(Reply<?> reply, long deadline) {

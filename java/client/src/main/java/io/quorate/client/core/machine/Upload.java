@@ -30,7 +30,7 @@ final class Upload {
 
   /// Prepares the upload of one snapshot.
   ///
-  /// @param base any head of the machine
+  /// @param base any stored [Head] of the machine, which need not be the latest
   /// @param place the place after the last bundle that the runner has received
   Upload(
       Task task,

@@ -11,7 +11,7 @@ public interface Acquirable {
   /// The value and the lease of the key that a client puts when it tries to acquire a lock.
   ///
   /// @param value the key's value, for other clients to read
-  /// @param leaseSeconds time after which the key of a lost program is deleted
+  /// @param leaseSeconds time after which the key is deleted if the program has died or is cut off
   record Claim(ByteString value, long leaseSeconds) {}
 
   /// Waits until the client holds the lock, leadership or permit. After a failure, the attempt's

@@ -68,8 +68,8 @@ public final class Acquisition {
         .handle(lease -> new Round(lease).enter(), result::fail);
   }
 
-  /// The wait of one key in the lock's queue. If that key or its lease is lost, a new round begins
-  /// with a new key.
+  /// The wait of one key in the lock's queue. If that key or its lease is lost, the client queues
+  /// again with a new key.
   private final class Round {
     private final Task round = task.child();
     private final OwnedKey own;

@@ -69,8 +69,8 @@ public final class BufferedTransaction {
       return part.build();
     }
 
-    /// The reservation of all keys that the transaction has read or would have written in this
-    /// group.
+    /// Builds the request that reserves all keys that the transaction has read or would have
+    /// written in this group, so that no other client changes them during its next attempt.
     ReservedPart reservation(String group) {
       var all = new LinkedHashSet<>(reads.keySet());
       writes.keySet().forEach(key -> all.add(Keys.single(key)));
@@ -242,7 +242,8 @@ public final class BufferedTransaction {
     var all = new TreeMap<>(parts);
     held.groups.forEach(group -> all.putIfAbsent(group, new Part()));
     if (!all.firstKey().equals(held.groups.get(0))) {
-      // the deciding group has changed, so the keys must be reserved again
+      // The reservation was made with a different group as the transaction's coordinator, so the
+      // keys must be reserved again.
       return Promise.of(false);
     }
     var request = request(all);
@@ -256,8 +257,8 @@ public final class BufferedTransaction {
         .then(isCommitted -> {
           reservation = null;
           held.number.end();
-          // The commit is tried again without the reservation, because a slow function may have
-          // outlasted it while its reads are still up to date.
+          // The commit is tried again without the reservation of its keys. The reservation may have
+          // expired while a slow function ran, although the function's reads are still up to date.
           return isCommitted || parts.isEmpty() ? Promise.of(isCommitted) : commitAcross(task);
         });
   }
@@ -296,8 +297,8 @@ public final class BufferedTransaction {
         BufferedTransaction::unconfirmed);
   }
 
-  /// Reports the effect of a failed commit as unknown even if its request was applied, because it
-  /// may still have met a conflict.
+  /// Reports the effect of a failed commit as unknown even if its request was applied, because
+  /// applying the request may have ended in a conflict instead of a commit.
   private static Promise<Boolean> unconfirmed(CallError why) {
     return Promise.failed(
         why.effect() == CallError.Effect.APPLIED ? why.with(CallError.Effect.UNKNOWN) : why);

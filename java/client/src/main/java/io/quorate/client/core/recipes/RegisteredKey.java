@@ -68,7 +68,8 @@ public final class RegisteredKey implements TrustedLease.User {
         .lease(task, leaseSeconds)
         .then(lease -> {
           if (lease.keys().contains(key)) {
-            // a new lease is needed, because only the lease shows which registration stored a key
+            // Another registration has stored this key on the same lease. A new lease is needed,
+            // because only the lease shows which registration stored a key.
             lease.retire();
             return store(task);
           }

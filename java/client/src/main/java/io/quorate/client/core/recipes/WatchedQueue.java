@@ -16,8 +16,9 @@ import java.util.List;
 /// no queue service.
 record WatchedQueue(Task task, OwnedKey own, Keys blockers) implements QueueSteps {
 
-  /// Creates the key, and then reads the queue. That is a separate call, because every replica runs
-  /// a transaction with a write, but only one node runs a read.
+  /// Creates the key, and then reads the queue. The read is a separate call, because every replica
+  /// would have to run it as part of a writing transaction, whereas only one node runs a plain
+  /// read.
   @Override
   public Promise<Place> enter(ByteString value, long until) {
     return own.create(task, own.putIfAbsent(value))
