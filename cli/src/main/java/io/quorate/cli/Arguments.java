@@ -47,7 +47,9 @@ final class Arguments {
     for (int i = 0; i < decoded.length; i++) {
       typed[i] = TypedText.decode(words.get(before + i));
       if (isAscii(decoded[i]) && !decoded[i].equals(typed[i])) {
-        return refuseIfLost(decoded); // the arguments came from elsewhere, such as an argument file
+        // the arguments did not come from the raw command line, but for example from an argument
+        // file
+        return refuseIfLost(decoded);
       }
     }
     return typed;

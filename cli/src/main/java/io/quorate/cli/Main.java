@@ -47,12 +47,14 @@ public final class Main extends CommandGroup {
   private static final int USAGE = 2;
 
   public static void main(String[] arguments) {
-    Locale.setDefault(Locale.ROOT); // for libraries, which format log lines and messages
+    // keeps the log lines and messages of libraries independent of the locale
+    Locale.setDefault(Locale.ROOT);
     // The JVM would cache addresses for 30 s and failed lookups for 10 s, and so miss a node that
     // has just started or moved. It reads these settings only once, at its first lookup.
     Security.setProperty("networkaddress.cache.ttl", "0");
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
-    if (Boolean.getBoolean("quorate.limitsHeap")) { // set by the launcher
+    if (Boolean.getBoolean("quorate.limitsHeap")) {
+      // the launcher sets this property
       HeapLimiter.start();
     }
     int exit = run(arguments);

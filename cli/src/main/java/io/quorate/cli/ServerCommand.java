@@ -189,7 +189,8 @@ final class ServerCommand implements Callable<Integer> {
 
   private static void deleteRemains(ServerConfig config) {
     try {
-      Directories.delete(config.warmUpDir()); // left by a warm-up that was killed
+      // deletes the files that a killed warm-up has left behind
+      Directories.delete(config.warmUpDir());
     } catch (IOException e) {
       LOG.warn("cannot delete the temporary files of an earlier process: {}", e.toString());
     }

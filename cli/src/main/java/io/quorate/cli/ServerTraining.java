@@ -25,8 +25,9 @@ final class ServerTraining {
   /// The group that the node serves to ZooKeeper's clients.
   private static final String TREE = "tree";
 
-  /// The number of keys that the training writes. It is large enough to need a value file, several
-  /// spans, and a response that is sent over several turns of the node loop.
+  /// The number of keys that the training writes. It is large enough that the store needs a file
+  /// for large values and several spans of its key index, and that a response is sent over several
+  /// iterations of the node loop.
   private static final int KEYS = 600;
 
   private static final String VALUE = "v".repeat(3_000);

@@ -104,7 +104,7 @@ final class TreeTraining {
       replies.readFully(bytes);
       reply = ByteBuffer.wrap(bytes);
     } while (reply.getInt() != xid);
-    reply.getLong(); // the zxid
+    reply.getLong(); // skips the zxid
     int error = reply.getInt();
     if (error != 0) {
       throw new IOException("the request of kind %s has got the error %s".formatted(opCode, error));

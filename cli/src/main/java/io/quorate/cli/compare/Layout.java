@@ -58,7 +58,8 @@ record Layout(Demand demand, List<Integer> voters) {
     return new Layout(demand, ordered);
   }
 
-  /// The round trips between the voters, with each voter as a region of its own.
+  /// Returns the round-trip times between the voters, as a `Regions` in which each voter is a
+  /// region of its own.
   Regions distances() {
     return demand.regions().select(voters);
   }

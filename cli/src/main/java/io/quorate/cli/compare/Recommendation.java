@@ -37,7 +37,7 @@ public record Recommendation(Demand demand, List<Choice> choices) {
     return new Recommendation(demand, ranked);
   }
 
-  // the read options are declared in order, with the simplest first
+  // The read options are declared with the simplest first, so their ordinal is their rank.
   @SuppressWarnings("EnumOrdinal")
   private static int rank(Choice choice) {
     return choice.reads().ordinal();

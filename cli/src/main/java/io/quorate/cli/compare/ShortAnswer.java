@@ -124,9 +124,10 @@ public record ShortAnswer(
     return List.copyOf(reasons.subList(0, Math.min(reasons.size(), MAX_REASONS)));
   }
 
-  /// Compares the protocols by the number of partitions in which writes always resumed. A single
-  /// run is enough for a reason, because a failure to resume is not measurement noise. But one run
-  /// does not show how often that happens, so such a reason is marked.
+  /// Compares the protocols by the number of network partitions in which writes resumed in every
+  /// run. A single run is enough to report a strength or weakness, because a failure to resume is
+  /// not measurement noise. But one run does not show how often that happens, so such a finding
+  /// gets a remark.
   private static Optional<Reason> partitions(Figures figures, String protocol, boolean isStrength) {
     var possible =
         figures.partitions().stream()

@@ -12,7 +12,8 @@ public final class LeaseId implements CommandLine.ITypeConverter<Long> {
   public static long parse(String text) {
     try {
       return Long.parseUnsignedLong(
-          text.replaceFirst("^0[xX]", ""), 16); // ZooKeeper's clients log an ID with the prefix 0x
+          // the prefix 0x is accepted, because ZooKeeper's clients log ids with it
+          text.replaceFirst("^0[xX]", ""), 16);
     } catch (NumberFormatException e) {
       throw new CommandLine.TypeConversionException(
           "\"%s\" is not a lease ID (expected hexadecimal, as printed by \"quorate lease list\")"

@@ -56,7 +56,8 @@ final class Rollout {
   /// not count, because their cause may be gone.
   private final Map<String, Long> earlierPods = new HashMap<>();
 
-  /// The names of the pods that were replaced once, so that the scheduler looks at them again.
+  /// The names of the pods that were deleted to make the scheduler try to place them again. That is
+  /// done only once for each pod.
   private final Set<String> rescheduled = new HashSet<>();
 
   private boolean hasBegun;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// The simulation runs that a lab offers: either the scenes, or one seed of the simulator.
 public sealed interface Programme {
-  /// The request for the first run.
+  /// Returns the request for the simulation run that the page shows first.
   JsonObject opening();
 
   /// Executes a run.

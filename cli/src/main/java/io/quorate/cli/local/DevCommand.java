@@ -306,8 +306,8 @@ public final class DevCommand extends BaseCommand {
     }
   }
 
-  /// Opens and closes a ZooKeeper session. This makes the group a tree, before a put of an ordinary
-  /// key can make that impossible.
+  /// Opens and closes a ZooKeeper session. The first session turns the group into a ZooKeeper tree,
+  /// which would be impossible once a client had put an ordinary key into it.
   private void openFirstSession() throws IOException {
     var frames = new WireWriter();
     new ConnectRequest(0, 0, 0, Bytes.EMPTY, false).write(frames);

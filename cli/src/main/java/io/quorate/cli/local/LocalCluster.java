@@ -31,7 +31,7 @@ public final class LocalCluster extends ConnectedCluster {
       startAll(InsecureChannelCredentials.create());
       awaitSync();
     } catch (IOException | InterruptedException | RuntimeException e) {
-      close(); // the caller receives no cluster that it could close
+      close(); // closes the cluster here, because the caller gets no object that it could close
       throw e;
     }
   }
@@ -61,7 +61,8 @@ public final class LocalCluster extends ConnectedCluster {
   public List<String> flags(int node) {
     var flags = super.flags(node);
     flags.add("--protocol=" + protocol);
-    flags.add("--warm-up=0s"); // the load generator warms up the nodes
+    // the nodes skip their own warm-up, because the load generator warms them up
+    flags.add("--warm-up=0s");
     return flags;
   }
 

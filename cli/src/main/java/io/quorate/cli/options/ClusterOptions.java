@@ -104,8 +104,8 @@ public final class ClusterOptions {
     return connect(addresses, GroupEntry.DEFAULT);
   }
 
-  /// Connects with a client that follows changes of members, for a command that runs so long that
-  /// it may outlive the given ones.
+  /// Connects with a client that follows changes of the cluster's members. This is for a command
+  /// that runs so long that all the given endpoints may be replaced meanwhile.
   public QuorateClient connectFollowingMembers() {
     requireNoGroup();
     var client = builder(givenEndpoints()).followingMembers();

@@ -13,7 +13,8 @@ import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 public final class Terminal {
   private Terminal() {}
 
-  // whether System.console() can return null depends on the property jdk.console
+  // The warning is suppressed because `System.console()` can still return null, depending on the
+  // property `jdk.console`.
   @SuppressWarnings("SystemConsoleNull")
   private static @Nullable Console console() {
     var console = System.console();

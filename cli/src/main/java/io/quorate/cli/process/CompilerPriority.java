@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class CompilerPriority {
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
   private static final Path THREADS = Path.of("/proc/self/task");
-  // on Linux, this target of setpriority also works for a single thread
+  // On Linux, `setpriority` with `PRIO_PROCESS` also accepts the id of a single thread.
   private static final int PRIO_PROCESS = 0;
   private static final int STEPS = 10;
 

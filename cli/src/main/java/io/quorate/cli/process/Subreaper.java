@@ -9,8 +9,9 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/// Makes this process the parent of its orphaned descendants, so that a descendant which becomes a
-/// daemon is still one. See `PR_SET_CHILD_SUBREAPER` in prctl(2). Only Linux offers this.
+/// Makes this process the parent of its orphaned descendants, so that a process which turns itself
+/// into a daemon remains a descendant of this one. See `PR_SET_CHILD_SUBREAPER` in prctl(2). Only
+/// Linux offers this.
 final class Subreaper {
   private static final int PR_SET_CHILD_SUBREAPER = 36;
   private static final int WNOHANG = 1;

@@ -68,7 +68,9 @@ final class ChildNodes implements Nodes {
     try {
       return child.call(Message.of(Kind.START_NEXT)).number();
     } finally {
-      readRoster(); // a node that fails to start has still become a member
+      // the list of nodes is read even after a failure, because a node that fails to start has
+      // still become a member
+      readRoster();
     }
   }
 

@@ -32,8 +32,8 @@ record Message(Kind kind, List<String> words) {
     START_MEMBER,
     IS_READY,
     FAILURE,
-    // The answers of the child process. An answer that reports a failure carries the description as
-    // its only word.
+    // The answers of the child process. An answer that reports a failure has one argument, which is
+    // the description of the failure.
     DONE,
     BAD_ARGUMENT,
     FAILED
@@ -43,7 +43,7 @@ record Message(Kind kind, List<String> words) {
     return new Message(kind, Stream.of(words).map(String::valueOf).toList());
   }
 
-  /// Returns the first word of the message, parsed as a number.
+  /// Returns the message's first argument, parsed as a number.
   int number() {
     return Integer.parseInt(words.get(0));
   }

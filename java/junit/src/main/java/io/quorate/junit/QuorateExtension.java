@@ -32,8 +32,8 @@ public final class QuorateExtension implements BeforeEachCallback, ParameterReso
     }
   }
 
-  /// Returns a value of JUnit's store, and creates it if it is missing. The store's own method for
-  /// this has different names in JUnit 5 and 6.
+  /// Returns a value from JUnit's store, and creates the value if it is missing. This helper exists
+  /// because the store's own method for that has different names in JUnit 5 and 6.
   private static synchronized Object stored(
       ExtensionContext context, Object key, Supplier<Stored> create) {
     var store = context.getStore(NAMESPACE);

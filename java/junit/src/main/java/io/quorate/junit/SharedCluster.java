@@ -48,7 +48,8 @@ final class SharedCluster {
     try {
       cluster.restart(NODE);
     } catch (IllegalStateException | UncheckedIOException e) {
-      return false; // a test has closed the cluster, or its process has ended
+      // the restart fails if a test has closed the cluster, or if the cluster's process has ended
+      return false;
     }
     return isUsable();
   }

@@ -40,15 +40,16 @@ final class AnnotatedCall {
   /// Whether the future of an asynchronous method has completed.
   private volatile boolean hasCompleted;
 
-  /// The transaction of the caller's thread. A reactive transaction is known only at the
-  /// subscription.
+  /// The transaction of the calling thread, or null if it has none. A reactive transaction becomes
+  /// known only when someone subscribes to the method's publisher.
   private volatile @Nullable CacheTransaction transaction = CacheTransaction.current();
 
   /// The cache writes that were made before anyone subscribed to the method's publisher. They are
   /// repeated if the subscriber turns out to have a reactive transaction.
   private final List<Runnable> earlyWrites = new CopyOnWriteArrayList<>();
 
-  /// Keeps the keys that the method evicts or puts out of the caches while the method runs.
+  /// The [CacheTransaction] that keeps cache keys evicted while the annotated method runs. It
+  /// covers the keys that the method's annotations evict or put.
   private volatile CacheTransaction change = new CacheTransaction();
 
   private volatile boolean hasCommitted;
@@ -123,7 +124,9 @@ final class AnnotatedCall {
         };
     boolean isImmediate = mayBlock || hasCompleted;
     if (isImmediate && use.isBeforeInvocation()) {
-      write.run(); // if this eviction fails, the method does not run and change the source
+      // a failure is thrown at once, so that the annotated method does not run and change the data
+      // behind the cache
+      write.run();
     } else if (isImmediate) {
       writeNow(handled);
     } else {
@@ -139,7 +142,9 @@ final class AnnotatedCall {
       write.run();
     } catch (RuntimeException e) {
       if (hasReturned) {
-        throw e; // thrown at once: this write comes from the end of a transaction, after the return
+        // thrown at once, because the annotated method has already returned: this write was
+        // triggered by the end of a transaction
+        throw e;
       } else if (failure == null) {
         failure = e;
       }
@@ -183,8 +188,9 @@ final class AnnotatedCall {
       return result;
     } else if (result instanceof CompletableFuture<?> future) {
       return future.thenCompose(value -> {
-        // From here on, a cache write runs immediately. Such a late write comes from the end of a
-        // transaction, when the method's result can no longer wait for it.
+        // The method's future has completed, so later cache writes run immediately. They are
+        // triggered by the end of a transaction, when the method's result can no longer wait for
+        // them.
         hasCompleted = true;
         return takeWrites().thenApply(ended -> value);
       });

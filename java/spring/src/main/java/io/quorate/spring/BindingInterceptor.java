@@ -127,7 +127,9 @@ final class BindingInterceptor extends CacheInterceptor {
       try {
         return getOperation().getCondition().contains(RESULT) || isConditionPassing(null);
       } catch (EvaluationException e) {
-        return true; // assume that it applies: the condition needs a field that the method sets
+        // the condition needs a field that the method has yet to set, so assume that the annotation
+        // applies
+        return true;
       }
     }
 

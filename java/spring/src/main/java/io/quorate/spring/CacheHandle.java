@@ -15,9 +15,10 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 
 /// Spring's view of a [SharedCache].
 ///
-/// Spring calls `put` both for the result of a load and for a replacement. Only a replacement may
-/// overwrite an eviction. An [AnnotationHandle] knows which of the two a put is. A [ManualHandle]
-/// cannot know, and behaves in a way that is correct for both.
+/// Spring calls `put` both to store a value that it has loaded after a miss, and to replace a value
+/// with a new one. Only a replacement may overwrite an eviction. An [AnnotationHandle] knows which
+/// of the two cases applies. A [ManualHandle] cannot know, and behaves in a way that is correct for
+/// both.
 ///
 /// Within a transaction, no value is stored, because the value may be rolled back, or may come from
 /// a database snapshot that is older than the cache miss. A put becomes an eviction, and a
@@ -37,11 +38,12 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   /// Whether every put through this handle is the result of a load, and never a replacement.
   abstract boolean isLoad();
 
-  /// Whether the caller's value is committed, so that other instances may get it.
+  /// Whether the caller's value may be stored in the shared cache, where other instances can read
+  /// it. That requires the value to be committed.
   abstract boolean mayStore();
 
-  /// Returns the action that a put runs if it [may store][#mayStore]. This consumes the miss that
-  /// preceded the put, if there is one.
+  /// Returns the action that stores the value of a put, for use if [#mayStore] allows it. If a
+  /// cache miss of the same key preceded the put, this method uses up the record of that miss.
   abstract Runnable storing(String key, ValueWrapper value);
 
   /// Runs a cache write, either immediately or at the latest before the caller gets its result.
@@ -217,7 +219,9 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
     } catch (RefusedValueException e) {
       var value = loaded.get();
       if (value == null) {
-        throw e; // the loader itself threw this, from its use of another cache
+        // no value was loaded, so the exception came from the loader itself, which has used another
+        // cache
+        throw e;
       }
       return value;
     }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.util.ClassUtils;
 
-/// The effects on the caches of one Spring transaction, or of one method that changes the source of
-/// cached values. The keys that it evicts stay out of the caches until it ends, because other
-/// callers would otherwise load the old values, and store them again.
+/// Tracks the cache evictions of one Spring transaction, or of one method that changes the data
+/// behind a cache. The evicted keys stay out of the caches until the transaction or method ends,
+/// because other callers would otherwise load the old values, and store them again.
 final class CacheTransaction {
   /// Whether Spring's transactions are on the class path. If not, [ThreadTransactions] and
   /// [ReactiveTransactions] cannot be loaded.
@@ -28,7 +28,7 @@ final class CacheTransaction {
 
   private record Entry(SharedCache<?> cache, String key) {}
 
-  /// The value of a `putIfAbsent`, which waits for the commit.
+  /// The value of a `putIfAbsent`, which is stored only when the transaction commits.
   private record Addition(ValueWrapper value, Runnable store) {}
 
   /// Guards the state of this transaction, because futures write to it from other threads. It is

@@ -36,7 +36,8 @@ final class ManualHandle extends CacheHandle {
 
   private final Map<Load, Miss> misses = new LinkedHashMap<>();
 
-  /// The hashes of the misses that were dropped for lack of room.
+  /// The hashes of the cache misses that were forgotten because the limit on remembered misses was
+  /// reached.
   private final BitSet forgotten = new BitSet(0);
 
   ManualHandle(SharedCache<ValueWrapper> cache, AsyncClient threads) {

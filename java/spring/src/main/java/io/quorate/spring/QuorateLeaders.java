@@ -15,8 +15,8 @@ import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 
-/// Stands for election in each role of `quorate.leader-roles`, and with each [Candidate] bean. It
-/// publishes Spring Integration's `OnGrantedEvent` and `OnRevokedEvent`.
+/// Takes part in a leader election for each role in `quorate.leader-roles`, and for each
+/// [Candidate] bean. It publishes Spring Integration's `OnGrantedEvent` and `OnRevokedEvent`.
 public final class QuorateLeaders implements SmartLifecycle {
   /// The lifecycle phase of this bean, which is that of Spring Integration's own leader initiators.
   /// It comes after the phase of the endpoints that a leader starts.
@@ -29,7 +29,7 @@ public final class QuorateLeaders implements SmartLifecycle {
   private volatile Map<String, Role> roles = Map.of();
   private volatile boolean isRunning;
 
-  /// Creates the bean that stands for election in the given roles.
+  /// Creates the bean that takes part in the leader elections for the given roles.
   ///
   /// @param candidates the candidate beans. They are read only when this bean starts, so that a
   ///   candidate may depend on this bean
@@ -46,7 +46,7 @@ public final class QuorateLeaders implements SmartLifecycle {
 
   /// Whether this instance leads in a role now.
   ///
-  /// @throws IllegalArgumentException if this instance does not stand for this role
+  /// @throws IllegalArgumentException if this instance is not a candidate for this role
   public boolean isLeader(String role) {
     return leadership(role).isPresent();
   }
@@ -54,7 +54,7 @@ public final class QuorateLeaders implements SmartLifecycle {
   /// Returns the held leadership of a role, for its fencing token and for guarded writes, or
   /// nothing unless this instance leads. The caller must not close it.
   ///
-  /// @throws IllegalArgumentException if this instance does not stand for this role
+  /// @throws IllegalArgumentException if this instance is not a candidate for this role
   public Optional<HeldLock> leadership(String role) {
     if (!isRunning) {
       return Optional.empty();

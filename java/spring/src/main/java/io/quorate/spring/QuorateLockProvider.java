@@ -43,8 +43,9 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
   /// @throws QuorateException if the cluster does not answer. The job must not run in that case
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
-    // The time is taken before the read, because a failover may delay the read. With a later time,
-    // the lock of a job that has just run could seem expired, and the job would run again.
+    // The current time is taken before the lock's key is read, because a failover may delay that
+    // read. With a later time, the lock of a job that has just run could seem expired, and the job
+    // would run again.
     var now = ClockProvider.now();
     var found = client.get(key(configuration));
     if (found.isEmpty()) {

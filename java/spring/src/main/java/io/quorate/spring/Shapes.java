@@ -47,7 +47,9 @@ final class Shapes {
 
   private Shapes() {}
 
-  /// A hash of the shape; empty if the type has only classes of the JDK.
+  /// Returns a hash of a type's shape, which consists of the fields and Jackson annotations of all
+  /// classes that its values can contain. The result is empty if the type uses only classes of the
+  /// JDK.
   static String fingerprintOf(Type type) {
     var shapes = new Shapes();
     shapes.visit(type);

@@ -13,11 +13,13 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
 
-/// Keeps the keys of a method's evictions and puts out of the caches while the method runs. Spring
-/// evicts only afterwards, which is too late for a commit within the method.
+/// Keeps cache keys evicted while an annotated method runs, for all keys that the method's
+/// annotations evict or put. Spring itself evicts only after the method has returned, which is too
+/// late if the method commits a transaction.
 record SourceChange(AnnotatedCall call, List<Key> keys, Supplier<CacheErrorHandler> errors) {
-  /// The threads that end a change after the method's future has completed. The thread that
-  /// completes the future may be an event loop, which must not wait for the cluster.
+  /// The threads that let the evicted keys be cached again after the method's future has completed.
+  /// The thread that completes the future may be an event loop, which must not wait for the
+  /// cluster.
   private static final Executor THREADS =
       Executors.newCachedThreadPool(work -> {
         var thread = new Thread(work, "quorate-cache-change");
@@ -40,7 +42,9 @@ record SourceChange(AnnotatedCall call, List<Key> keys, Supplier<CacheErrorHandl
       if (Publishers.adapterOf(type) == null && !Publishers.isSuspending(method)) {
         evict(outer != null ? outer : change);
         if (outer != null && isFuture) {
-          evict(change); // the future may outlast the transaction
+          // the keys are also evicted for the method itself, because its future may complete after
+          // the transaction has ended
+          evict(change);
         }
       }
       var result =

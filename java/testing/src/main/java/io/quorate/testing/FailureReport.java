@@ -84,7 +84,8 @@ final class FailureReport<M extends Machine<C, A>, C, A extends @Nullable Object
     try {
       return Reference.firstDifference(history);
     } catch (RuntimeException e) {
-      return Optional.empty(); // the violation reports this exception
+      // the exception is ignored here, because the report of the violation already shows it
+      return Optional.empty();
     }
   }
 

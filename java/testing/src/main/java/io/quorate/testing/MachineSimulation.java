@@ -43,7 +43,8 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
   private final List<Read<M>> reads;
   private final @Nullable Upgrade<C> upgrade;
 
-  /// The version with which the machine begins, and the commands that it gets until the upgrade.
+  /// The settings for testing an upgrade: the version at which the state machine starts, and the
+  /// source of its commands until the upgrade.
   record Upgrade<C>(int from, Function<RandomGenerator, C> commands) {}
 
   private MachineSimulation(

@@ -35,7 +35,8 @@ final class Meanings {
 
   private Meanings() {}
 
-  /// Returns a simpler value with the same meaning; null if there is none.
+  /// Returns a simpler equivalent of a value that can be compared, such as the `Instant` of a
+  /// `Date`. Returns null if there is none.
   @SuppressWarnings("JavaUtilDate") // users' machines may use `Date`
   static @Nullable Object of(Object value) {
     if (value instanceof Date date) {

@@ -31,8 +31,8 @@ final class TimeJumps {
     random = new SplittableRandom(seed);
   }
 
-  /// The sum of the jumps up to a position, in milliseconds. It never falls from one position to
-  /// the next.
+  /// Returns the sum of the time jumps up to a log position, in milliseconds. The sum never
+  /// decreases from one position to the next.
   long addedAt(long position) {
     while (sums.size() <= position) {
       sums.add(sums.getLast() + nextJump());

@@ -19,8 +19,8 @@ import java.util.TreeSet;
 
 /// Checks decided entries and applied states. Replicas apply the same entries in order (C1, C2). A
 /// quorum holds each decided entry durably, and so does some member of each electing quorum (C3,
-/// C4). An image never replaces a newer state (C11), and a member restarts at a decided entry
-/// (C12).
+/// C4). An installed snapshot never replaces a newer state (C11), and a member restarts at a
+/// decided entry (C12).
 ///
 /// @param <F> the state that follows from a member's records
 public final class Decisions<F extends Fold<F>> {
@@ -30,7 +30,8 @@ public final class Decisions<F extends Fold<F>> {
   private static final class Applied {
     long upTo;
 
-    /// Whether the state comes from an image and has not been compared yet.
+    /// Whether the replica's state comes from an installed snapshot, and has not been compared with
+    /// the state of another replica yet.
     boolean isImage;
   }
 
@@ -143,7 +144,7 @@ public final class Decisions<F extends Fold<F>> {
         });
   }
 
-  /// Checks that an image that a member installs does not replace a newer state (C11).
+  /// Checks that a snapshot that a member installs does not replace a newer state (C11).
   void onInstall(Member<F> member, Point at) {
     check(
         at.index() >= member.durable.decidedPoint().index(),
@@ -155,8 +156,9 @@ public final class Decisions<F extends Fold<F>> {
     of(member).isImage = true;
   }
 
-  /// A state machine has applied all entries up to an index. Its state must equal that of the other
-  /// replicas at this index (C1), also after an image (C11), and the index must not go back (C2).
+  /// Checks a state machine that has applied all entries up to an index. Its state must equal that
+  /// of the other replicas at this index (C1), also after it has installed a snapshot (C11), and
+  /// the index must not go back (C2).
   void onApplied(Member<F> member, long index, long digest) {
     var ofMember = of(member);
     check(

@@ -42,8 +42,8 @@ public final class Members<F extends Fold<F>> {
     era = now;
   }
 
-  /// C10: each election quorum overlaps each decision quorum and, if terms are elected, each other
-  /// election quorum.
+  /// Checks that each election quorum overlaps each decision quorum (C10). In a protocol that
+  /// elects one leader per term, any two election quorums must overlap too.
   private static void checkQuorumsOverlap(Era era) {
     var quorum = quorumOf(era);
     var voters = era.voters();

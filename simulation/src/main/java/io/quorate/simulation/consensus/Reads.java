@@ -106,9 +106,9 @@ public final class Reads<F extends Fold<F>> {
     }
   }
 
-  /// Called when an entry is decided for the first time. An entry was decided for the first time.
-  /// No other node may have answered a read by its lease after that time without this entry (R12).
-  /// This checks the reads that were reported before the decision.
+  /// Called when an entry is decided for the first time. After that moment, no other node may have
+  /// answered a read under its lease without this entry (R12). This method checks the reads that
+  /// were reported before the decision was.
   void onDecided(Member<F> decider, long index) {
     decidedBy.put(decider.time, index);
     decidedBy.tailMap(decider.time, false).replaceAll((time, upTo) -> index);

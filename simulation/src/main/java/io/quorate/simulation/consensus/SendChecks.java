@@ -48,7 +48,8 @@ final class SendChecks<F extends Fold<F>> {
 
   /// Notes that a member has journaled a record, which is not durable yet.
   ///
-  /// @param holdsSends whether later notices must wait until the record is durable
+  /// @param holdsSends whether all later messages must wait until the record is durable, even those
+  ///   that may overtake journaled entries
   void onJournal(Member<F> member, JournalRecord record, boolean holdsSends) {
     var ofMember = of(member);
     ofMember.records++;

@@ -79,7 +79,7 @@ public final class ClusterChecker implements Checker {
     return checker;
   }
 
-  /// The groups that have begun and must still exist.
+  /// Returns the groups that have started, and that no command may have deleted.
   private List<GroupChecker> lasting() {
     return groups.values().stream()
         .filter(group -> group.number() < firstDeletable && !group.eras().isEmpty())
@@ -143,7 +143,7 @@ public final class ClusterChecker implements Checker {
   @Override
   public void onDataLost(long node) {
     if (groups.values().stream().allMatch(group -> group.eras().isEmpty())) {
-      return; // no node has begun, so the disk held nothing that matters
+      return; // no group has started yet, so the lost disk held nothing that matters
     }
     lost.add(node);
     released.add(node);
@@ -180,7 +180,8 @@ public final class ClusterChecker implements Checker {
   }
 
   @Override
-  // identity is enough, because a store replaces its plan with each change
+  // Comparing the plans by identity is enough, because a store creates a new plan object for each
+  // change.
   @SuppressWarnings("ReferenceEquality")
   public void onPlan(long node, ClusterPlan plan) {
     if (plans.put(node, plan) != plan) {
@@ -255,8 +256,9 @@ public final class ClusterChecker implements Checker {
         || (group != Node.DEFAULT_GROUP && mayRejoin.test(voter.node()));
   }
 
-  /// A voter may lose its vote before its successor has one only if it is dead or removed, or if
-  /// its disk cannot hold an image (F3).
+  /// Checks that a group keeps its number of voters (F3). A voter may lose its vote before its
+  /// replacement has one only if it is dead or removed, or if its disk cannot hold a snapshot of
+  /// the group.
   private void checkRedundancy(GroupChecker checked, Era before, Era era) {
     int needed = Math.min(before.voters().size(), checked.fewestPlannedVoters(before));
     long excused =
@@ -293,8 +295,8 @@ public final class ClusterChecker implements Checker {
   void onDeleted(GroupChecker group, long node, long addedIn) {
     coverage.record("replica deleted");
     if (group.number() < firstDeletable) {
-      // Only the deleted replica counts, because the node may be a member again with a later
-      // replica.
+      // Only the deleted replica is checked, because the node may have joined the group again with
+      // a new replica.
       Function<Era, List<ReplicaId>> needed =
           era -> era.members().stream().filter(id -> addedIn == 0 || id.era() <= addedIn).toList();
       checkUnneeded(group, node, needed, "N2", "deletes its replica");

@@ -180,7 +180,8 @@ final class GroupChecker implements Checker {
     fewestPlanned.merge(confirmed.number(), voters.size(), Math::min);
   }
 
-  /// The fewest voters that any plan has required after an era; 0 without placement.
+  /// Returns the smallest number of voters that any cluster plan has wanted for the group after the
+  /// given era; 0 without placement.
   int fewestPlannedVoters(Era era) {
     return fewestPlanned.getOrDefault(era.number(), 0);
   }

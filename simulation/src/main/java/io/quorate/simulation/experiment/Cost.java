@@ -117,7 +117,8 @@ public final class Cost {
           }
           took[number] = at - asked;
           answered++;
-          // The next request must not be handled in the turn that answers the previous one.
+          // The next request is scheduled as a separate event, so that the node does not handle it
+          // in the same iteration of its loop that answers the previous one.
           testbed.at(at, this::next);
         });
   }

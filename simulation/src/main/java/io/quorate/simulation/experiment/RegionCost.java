@@ -36,7 +36,7 @@ public final class RegionCost {
     testbed = Start.led(seed, nodes, protocol);
     testbed.spread(regions);
     for (int node = 0; node < nodes; node++) {
-      // a first call starts the node's services
+      // a node starts its services at its first call, which must happen before the measurement
       testbed.get(node, "key", Consistency.EVENTUAL, (_, _) -> {});
     }
     testbed.run(3 * SECOND);

@@ -95,7 +95,8 @@ public final class Testbed extends NumberedCluster {
       for (var to : world.hosts()) {
         world.network().slow(from.id(), to.id(), oneWay);
       }
-      // Only fast disks force writes within a turn of the node loop.
+      // Only a fast disk is flushed directly on the node loop. A slower one is flushed in the
+      // background.
       from.begin(new SimulatedHost.Speed(flush, 0, flush > MILLISECOND ? 0 : 1));
     }
   }

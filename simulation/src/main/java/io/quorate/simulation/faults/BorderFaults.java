@@ -7,8 +7,9 @@ import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
 import java.util.List;
 
-/// Strikes a node just after it has journaled or decided a stop-sign. The border between two eras
-/// lasts about a millisecond, so faults at random times seldom hit it.
+/// Injects a fault into a node just after it has journaled or decided a stop-sign, the entry that
+/// ends an era (a configuration of a group). The transition between two eras lasts about a
+/// millisecond, so faults at random times seldom hit it.
 public final class BorderFaults {
   private static final long MILLISECOND = 1_000_000;
 

@@ -82,7 +82,8 @@ public enum Profile {
     private final long until;
     private final List<Planned> faults = new ArrayList<>();
 
-    /// Maximum duration of the current fault.
+    /// The time left in the fault phase, which limits the duration of the fault that is being
+    /// drawn.
     private long left;
 
     /// Nodes that may be lost permanently.

@@ -16,7 +16,8 @@ public final class KvHistory {
     final int number;
     final KvRequest request;
 
-    /// Identifies the run of the node's process that received the call. A crash ends such a run.
+    /// Identifies which process of the node received the call. Each restart after a crash gives a
+    /// new number.
     final int run;
 
     final long call;

@@ -72,7 +72,8 @@ public final class LockHistory {
 
     /// Records that the client has found its key missing, although it has not deleted it.
     ///
-    /// @param isLeaseTrusted whether the key's lease must still live
+    /// @param isLeaseTrusted whether the key's lease must still be alive, so that the loss is too
+    ///   early
     public void onLoss(boolean isLeaseTrusted) {
       isLostEarly = isLeaseTrusted;
     }

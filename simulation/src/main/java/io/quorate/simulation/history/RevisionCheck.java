@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// Verifies a history by its revisions in about linear time.
 ///
 /// The order of revisions must be a linearization, so no search is needed. The result is exact for
-/// histories without unknown outcomes. A write of unknown outcome took effect as a whole at the
-/// revision where its value was read. Otherwise it may explain one deletion or overwrite per key,
-/// after its call and at a revision without a known write.
+/// histories without unknown outcomes. If the value of a write with an unknown outcome was read,
+/// the whole write took effect at that value's revision. If not, the write may explain one deletion
+/// or overwrite per key, after its call and at a revision without a known write.
 public final class RevisionCheck {
 
-  /// The call, branch and key that put a value.
+  /// The origin of a value: the call that put it, the branch of that call's transaction, and the
+  /// key.
   private record Origin(Call call, boolean branch, String key) {}
 
   private final List<Call> calls;

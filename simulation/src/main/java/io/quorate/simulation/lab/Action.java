@@ -31,7 +31,7 @@ public sealed interface Action {
   /// Mends all links, restarts all nodes, and ends their slowness.
   record Heal() implements Action {}
 
-  /// Drops a packet in the run of one protocol.
+  /// Drops one network packet. It applies only to the run with the named protocol.
   record Drop(String protocol, long packet) implements Action {}
 
   /// Switches the group `default` to a protocol.

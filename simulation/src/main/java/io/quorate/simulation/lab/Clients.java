@@ -49,8 +49,9 @@ final class Clients {
     }
   }
 
-  /// The kinds of requests whose answers clients are waiting for. Puts are a kind of their own,
-  /// because a read that happens while only puts wait serves no client.
+  /// The kinds of requests that clients are waiting for: none, only puts, or any kind. Puts are
+  /// told apart because, while only puts are waiting, a read inside the cluster cannot be on behalf
+  /// of a client.
   enum Demand {
     NONE,
     PUTS,

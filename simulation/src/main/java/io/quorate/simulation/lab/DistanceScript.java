@@ -12,7 +12,8 @@ import io.quorate.simulation.lab.Recording.Tone;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The scene about the shortcuts between regions, and about local reads.
+/// The lab's scene about a cluster that spans regions. It shows how distant nodes save round trips,
+/// and how local reads work.
 final class DistanceScript {
   private static final String CONFIG = "config";
   private static final int CONFIG_NUMBER = Node.DEFAULT_GROUP + 1;

@@ -128,7 +128,8 @@ final class EntryFormatter {
     };
   }
 
-  /// Names the two transactions that a lock needs: joining its queue, and a guarded write.
+  /// Returns the label of a transaction. The two transactions that a lock needs get labels of their
+  /// own: the one that joins the lock's queue, and a write that the lock guards.
   private static String of(Request.Txn txn) {
     if (txn.compares().size() != 1
         || txn.success().isEmpty()

@@ -29,9 +29,9 @@ public final class LabCluster extends NumberedCluster {
   /// delays.
   private static final long FLUSH = 50_000;
 
-  /// The longest round-trip time that the nodes can measure. The network's real delay only slows
-  /// the animation down, so the nodes act as if they were in one room, where the protocols run as
-  /// in their papers.
+  /// The longest round-trip time that the nodes can measure. The simulated network has a longer
+  /// delay, but only to slow the animation down. This cap makes the nodes behave as if they were in
+  /// one room, where the protocols run as their papers describe.
   private static final long NEAR = 2_000_000;
 
   /// The longest time that any election timer runs.
@@ -53,8 +53,8 @@ public final class LabCluster extends NumberedCluster {
     world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     world.network().apart(DELAY);
     world.network().measureAtMost(NEAR);
-    // The nodes cannot detect silent hosts or lags, because the scenes show how the protocols
-    // themselves cope with faults.
+    // The nodes' detection of silent hosts and slow links is turned off, because the scenes show
+    // how the protocols themselves cope with faults.
     world.network().hideSilence();
     world.network().showLags(false);
     world.hosts().forEach(host -> host.begin(new SimulatedHost.Speed(FLUSH, 0, 0)));

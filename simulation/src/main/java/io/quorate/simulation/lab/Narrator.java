@@ -44,8 +44,8 @@ final class Narrator {
   private final List<String> causes = new ArrayList<>();
   private final Set<String> changes = new LinkedHashSet<>();
 
-  /// For each name of a received message, the nodes that sent it. The next field maps the words for
-  /// sending a message to the nodes that get it.
+  /// The senders of the messages received in this step, by message name. The next field holds the
+  /// receivers of the messages sent, by the phrase that describes the sending.
   private final Map<String, List<String>> received = new LinkedHashMap<>();
 
   private final Map<String, List<String>> sent = new LinkedHashMap<>();

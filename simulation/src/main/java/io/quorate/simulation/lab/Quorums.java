@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Records the answers that replicas collect: the support for their election, and then the
-/// acknowledgements of each entry of a client. A count continues beyond its quorum, until the next
-/// one begins.
+/// Records the progress of replicas towards their quorums: first the votes for their election, and
+/// then the acknowledgements of each entry from a client. Counting continues after a quorum is
+/// reached, until the next count begins.
 final class Quorums {
   /// The votes and acknowledgements that one replica has collected in one term.
   private static final class Count {
@@ -121,7 +121,8 @@ final class Quorums {
     return chosen > 0 ? chosen : replica.era().voters().size() / 2 + 1;
   }
 
-  /// Ends a replica's current count of answers, and records that it shows none any more.
+  /// Ends a replica's current count of votes or acknowledgements, and records that the page no
+  /// longer shows a count for it.
   void end(long at, ReplicaView replica) {
     counts.remove(replica);
     if (latest.remove(replica) != null) {

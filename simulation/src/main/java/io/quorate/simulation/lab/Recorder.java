@@ -74,8 +74,8 @@ final class Recorder implements Onlooker {
     tellsLives = true;
   }
 
-  /// Tells the recorder which clients wait. Without this call, it assumes that each step may be
-  /// serving a client.
+  /// Tells the recorder how to find out whether clients are waiting for answers. Without this call,
+  /// it assumes that any protocol step may be serving a client.
   void knowClients(Clients clients) {
     demand = clients::demand;
   }

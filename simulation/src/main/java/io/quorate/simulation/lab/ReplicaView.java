@@ -164,8 +164,8 @@ final class ReplicaView {
     return now != null && now.entry.payload().equals(earlier.entry.payload());
   }
 
-  /// Returns the inputs without the suspicions that are unchanged since the network last reported
-  /// them.
+  /// Filters the inputs of a step: drops each report on whether a peer is suspected to have failed,
+  /// if it only repeats the previous report for that peer.
   List<Input> news(List<Input> inputs) {
     var news = new ArrayList<Input>();
     for (var input : inputs) {

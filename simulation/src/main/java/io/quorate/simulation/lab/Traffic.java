@@ -43,7 +43,7 @@ final class Traffic {
   /// The protocol of each era, by group.
   private final Map<Integer, Map<Long, String>> protocols = new TreeMap<>();
 
-  /// The latest messages that look like heartbeats, but have another cause.
+  /// The latest messages that have the form of a heartbeat, but were sent for another reason.
   private final Deque<Sent> caused = new ArrayDeque<>();
 
   private final TreeMap<Long, Flight> flights = new TreeMap<>();

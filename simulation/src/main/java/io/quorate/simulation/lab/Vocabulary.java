@@ -42,7 +42,8 @@ sealed interface Vocabulary permits RaftFormatter, PaxosFormatter, ZabFormatter 
   /// votes.
   String support();
 
-  /// Whether a message tells the leader of this term that its sender holds a position.
+  /// Whether a message acknowledges to the leader of the given term that its sender holds the log
+  /// entry at `index`.
   boolean acknowledges(Message message, long term, long index);
 
   /// Whether a member without a leader waits for a timer in this role.

@@ -17,8 +17,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The command `quorate backup base DIR`, which asks a running backup for a new base and waits
-/// until it is complete.
+/// The command `quorate backup base DIR`, which asks a running backup for a new base backup and
+/// waits until it is complete.
 @Command(
     name = "base",
     description = {
@@ -66,8 +66,8 @@ final class BackupBaseCommand extends BaseCommand {
 
   private void request(Archive archive, Duration limit) throws IOException, InterruptedException {
     var files = new ArchiveDirectory(directory);
-    // Only a base with a number above the archive's current last number counts, because a base that
-    // has already begun lacks the latest writes.
+    // The command waits for a base backup with a number above the archive's current last number,
+    // because a base that has already begun lacks the latest writes.
     long before = Catalog.read(archive).lastNumber();
     var request = archive.name(FileKind.WANTED, 0);
     files.touch(request);

@@ -106,8 +106,8 @@ final class GroupRestoreCommand extends ClusterCommand {
   ///
   /// @param isImport whether they come from etcd or ZooKeeper, and are known to be complete
   /// @param reader passes them to a writer
-  /// @param largest null unless they come from ZooKeeper
-  /// @param users null unless they are to be imported
+  /// @param largest the largest znode; null unless the data come from ZooKeeper
+  /// @param users the users to import; null if none are to be imported
   private record Content(
       SnapshotReader.Summary summary,
       boolean isImport,
@@ -273,8 +273,8 @@ final class GroupRestoreCommand extends ClusterCommand {
         null);
   }
 
-  /// Whether the znode fits into a request. A node does not report its limit, so this tries a read
-  /// of the same size.
+  /// Whether a znode is small enough for one request to the cluster. A node does not report its
+  /// limit, so this method tries a read request of the same size.
   private static boolean fits(LargestZnode znode, QuorateClient client) {
     try {
       if (znode.requestBytes() > PartWriter.Size.DEFAULT.bytes()) {

@@ -118,7 +118,7 @@ public final class GroupSettingOptions {
   }
 
   /// Whether applying these options takes two calls, one for local reads and one for the other
-  /// settings. The change can then fail in between.
+  /// settings. The first call may then succeed although the second fails.
   boolean takesTwoSteps() {
     return localReads.text != null && !hasNoSettings();
   }

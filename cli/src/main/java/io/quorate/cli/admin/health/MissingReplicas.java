@@ -31,7 +31,8 @@ public final class MissingReplicas {
     try {
       return !node.membership().placement().groups().isEmpty();
     } catch (QuorateException e) {
-      return seesPlacedGroup(node); // only root may ask for the placement
+      // only root may ask for the placement, so other users infer it from the list of groups
+      return seesPlacedGroup(node);
     }
   }
 

@@ -17,7 +17,7 @@ public record DrainProgress(Step step, List<String> lines) {
   public enum Step {
     /// The progress is unknown, because no node answered.
     UNKNOWN,
-    /// The node that answered has not seen the drain.
+    /// The node that answered does not show the member as marked for draining.
     UNMARKED,
     MOVING,
     DONE

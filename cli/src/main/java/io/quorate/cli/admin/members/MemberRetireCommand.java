@@ -48,8 +48,9 @@ final class MemberRetireCommand extends ClusterCommand {
     }
   }
 
-  /// Tries each endpoint until the forced node answers. If all fail, it prefers any other error to
-  /// "not the forced node", which is the least informative.
+  /// Tries each endpoint until the node that was started with `--force-new-cluster` answers. If all
+  /// endpoints fail, it reports any other error in preference to "not the forced node", which is
+  /// the least informative.
   private List<FormerMember> retireAtForcedNode(QuorateClient client) {
     QuorateException failure = null;
     for (int i = 0; i < client.addresses().size(); i++) {

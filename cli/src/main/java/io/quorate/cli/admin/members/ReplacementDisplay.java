@@ -52,7 +52,8 @@ final class ReplacementDisplay {
     }
     if (!hasAdvised && !progress.advice().isEmpty() && now - stepBegan >= ADVICE_DELAY.toNanos()) {
       hasAdvised = true;
-      // the advice is printed plainly, because a screen would cut off its flags
+      // The advice is printed as ordinary lines, because the live display would cut off the flags
+      // in it.
       progress.advice().forEach(output::note);
       screen = output.screen();
     }

@@ -62,8 +62,8 @@ abstract class MoveStep extends ClusterCommand {
       throw new UsageException(Failures.withoutProgram(Failure.INVALID_GROUP_NAME.text()));
     }
     var given = cluster.access();
-    // The logins for etcd are also tried at Quorate, because the group default gets the users of
-    // etcd, and their new passwords.
+    // Quorate is also tried with the logins given for etcd, because the group `default` receives
+    // etcd's users, including their new passwords.
     var logins =
         group.equals(GroupEntry.DEFAULT)
             ? Stream.concat(given.logins().stream(), source.logins().stream()).toList()

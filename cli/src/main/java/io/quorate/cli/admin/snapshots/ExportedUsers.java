@@ -70,8 +70,8 @@ final class ExportedUsers {
         home.status().name(), new User(home.owner(), 0, hash, 0, List.of()), List.of(), List.of());
   }
 
-  /// Whether the caller is a tenant. A tenant sees only its home, so its list of groups lacks
-  /// `default`.
+  /// Whether the caller is a tenant. A tenant sees only the group that it owns, so its list of
+  /// groups lacks `default`.
   private static boolean hasHome(QuorateClient client) {
     try {
       return client.groups().listSerializable().stream()

@@ -30,8 +30,8 @@ public final class SnapshotOptions {
           "Do not verify the SHA-256 of a file of etcd. A copy of member/snap/db has none.")
   boolean skipHashCheck;
 
-  /// Whether a file of etcd is a snapshot whose checksum is verified. Otherwise it may be a copy of
-  /// etcd's database, which may lack the last writes.
+  /// Whether a file from etcd is read as a snapshot, whose checksum is verified. If not, the file
+  /// may be a plain copy of etcd's database, which may lack the last writes.
   public boolean isVerified() {
     return !skipHashCheck;
   }

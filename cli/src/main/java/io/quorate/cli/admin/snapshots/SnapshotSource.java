@@ -49,7 +49,9 @@ record SnapshotSource(QuorateClient client, long revision, @Nullable QuorateExce
           client, client.get(Query.of(KeyRange.single("\0"))).revision(), null);
     } catch (QuorateException e) {
       if (List.of("NOT_FOUND", "PERMISSION_DENIED").contains(e.code())) {
-        throw e; // the node would refuse a stale snapshot too
+        // these errors are final, because the node would refuse even a possibly stale snapshot for
+        // the same reason
+        throw e;
       }
       return new SnapshotSource(client, 0, e);
     }
@@ -88,7 +90,8 @@ record SnapshotSource(QuorateClient client, long revision, @Nullable QuorateExce
   }
 
   /// Downloads the snapshot of one group. Its revision is checked, because a proxy or a forwarding
-  /// node may pass this call to another replica than the read.
+  /// node may pass the download to a different replica than the one that served the earlier
+  /// linearizable read.
   Snapshot download(SnapshotSink sink) throws IOException {
     var hasBegun = new AtomicBoolean();
     return client

@@ -82,7 +82,8 @@ final class ZooKeeperDownload implements SnapshotSink, Closeable {
     try {
       var saved = export.finish(Channels.newOutputStream(part.channel()));
       check.accept(saved);
-      requireEmpty(); // another export may have ended just before this one began
+      // checked again, because another export may have finished just before this one began
+      requireEmpty();
       Files.createDirectories(directory.resolve(ZooKeeperData.SUBDIRECTORY), OwnerOnly.DIRECTORY);
       ClusterSnapshot.forceEntry(part.completeAs(saved.fileIn(directory)));
       Directories.force(directory);

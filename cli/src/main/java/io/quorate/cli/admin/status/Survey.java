@@ -49,7 +49,8 @@ final class Survey {
   /// @param furthest the highest index that a node had decided when it was first asked
   /// @param nodeWarnings the endpoints that give each warning
   /// @param summary the summary of the cluster, which only root gets
-  /// @param runningNodes replaces the table if the login needs a missing quorum
+  /// @param runningNodes the list that is shown instead of the table if the login fails for lack of
+  ///   a quorum
   record View(
       List<Row> rows,
       long furthest,
@@ -262,7 +263,7 @@ final class Survey {
     return answer.groups.stream().filter(group -> !lacking.contains(group.name())).toList();
   }
 
-  /// One line for each reason why groups wait for a move.
+  /// Returns one line for each reason why groups are waiting to move their replicas.
   private List<String> waitingGroups(QuorateClient client, List<Row> rows, Placement placement) {
     if (placement.groups().isEmpty()) {
       return List.of();

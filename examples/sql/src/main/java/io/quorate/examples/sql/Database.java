@@ -78,7 +78,8 @@ public final class Database implements Machine<String, Answer>, AutoCloseable {
         return answer;
       } catch (SQLException e) {
         if (e.getErrorCode() == ErrorCode.OUT_OF_MEMORY) {
-          throw e; // other copies may succeed, so this one must stop
+          // this copy must stop, because other copies may have enough memory to run the statement
+          throw e;
         }
         session.rollback();
         return new Answer.Refused(reason(e));

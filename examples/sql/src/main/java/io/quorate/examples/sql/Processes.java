@@ -24,7 +24,8 @@ final class Processes implements AutoCloseable {
     layout = new Layout(names);
   }
 
-  /// Starts a process with the data that it had before. Its first [#answer] says that it is ready.
+  /// Starts a node's process, which keeps the data of any earlier run. The first [#answer] of the
+  /// process signals that it is ready.
   synchronized void start(String name) throws IOException {
     if (isClosed) {
       throw new IOException("the cluster is closed");
@@ -37,7 +38,8 @@ final class Processes implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
-                // a killed process leaves its temporary files behind
+                // Temporary files go into the cluster's directory, because a killed process would
+                // leave them behind.
                 "-Djava.io.tmpdir=" + layout.directory(),
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -7,9 +7,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/// Runs callbacks of the program, which may block. A callback never waits for another one. The next
-/// thread is woken only when the previous one has begun to run, so a burst of short callbacks needs
-/// few threads.
+/// Runs callbacks of the program, which may block. A callback never waits for another one. A
+/// further thread is woken only once the previously woken thread has taken its first callback, so a
+/// burst of short callbacks needs few threads.
 public final class CallbackThreads implements Executor {
   private final ExecutorService pool =
       Executors.newCachedThreadPool(work -> thread(work, "quorate-client-call"));

@@ -60,7 +60,8 @@ final class Failures {
   /// gracefully. The server has not processed such a call, so it is safe to repeat (RFC 9113,
   /// section 8.7).
   ///
-  /// @param hasOneRequest whether the call has no other request that may have arrived
+  /// @param hasOneRequest whether the call consists of a single request, so that no earlier request
+  ///   of it can have reached the server
   static boolean isUnprocessed(Status failure, boolean hasOneRequest) {
     var cause = failure.getCause();
     if (hasOneRequest && cause != null && UNWRITTEN.equals(cause.getMessage())) {

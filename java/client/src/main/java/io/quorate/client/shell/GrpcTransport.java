@@ -194,7 +194,8 @@ public final class GrpcTransport implements Transport {
       } catch (UnknownHostException e) {
         loop.execute(() -> {
           if (!dialByName()) {
-            // fails only if gRPC cannot try either: a proxy may know the name
+            // the connection fails only if gRPC cannot try the name either, because a proxy may be
+            // able to resolve it
             fail(Failures.describe(Status.UNAVAILABLE.withCause(e), address));
           }
         });

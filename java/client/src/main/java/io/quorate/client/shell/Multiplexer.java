@@ -67,8 +67,9 @@ final class Multiplexer {
   /// shared stream have ended.
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
 
-  /// The time until which puts also get streams of their own. This way, a workload that mixes puts
-  /// with other writes seldom has to wait for the shared stream to drain.
+  /// The time until which small puts bypass the shared stream, because a write has recently needed
+  /// a stream of its own. This way, a workload that mixes small puts with other writes seldom has
+  /// to wait for the shared stream to drain.
   private long mixedUntil = Long.MIN_VALUE;
 
   Multiplexer(Streams streams, Loop loop) {

@@ -62,7 +62,8 @@ final class CleaningListener extends AbstractTestExecutionListener {
     } catch (IllegalStateException e) {
       // The application has closed the view, so there is nothing to sync.
     } catch (QuorateException e) {
-      if (!e.code().equals("NOT_FOUND")) { // a test may create the view's group later
+      if (!e.code().equals("NOT_FOUND")) {
+        // a missing group is no error, because a test may create the view's group later
         throw e;
       }
     }

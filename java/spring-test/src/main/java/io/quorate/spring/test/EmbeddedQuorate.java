@@ -7,9 +7,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Gives a `@SpringBootTest` a node in memory, and points the starter at it. The application's own
-/// endpoints, user and TLS files are ignored. The node is a bean of the type
-/// [io.quorate.embedded.EmbeddedCluster].
+/// Gives a `@SpringBootTest` a node in memory, and configures Quorate's Spring Boot starter to
+/// connect to it. The application's own endpoints, user and TLS files are ignored. The node is a
+/// bean of the type [io.quorate.embedded.EmbeddedCluster].
 ///
 /// Each application context has a node of its own. Before each test, the node loses its keys,
 /// locks, users, roles and alarms, and the groups that earlier tests have created. Leases and

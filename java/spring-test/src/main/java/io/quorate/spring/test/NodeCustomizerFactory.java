@@ -14,10 +14,11 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
-/// Starts the node of an application context whose test has [EmbeddedQuorate].
+/// Starts an embedded node for the application context of each test that is annotated with
+/// [EmbeddedQuorate].
 ///
-/// Contexts do not share a node. Spring keeps the contexts of earlier tests running, and their jobs
-/// and candidates would compete with the jobs and candidates of the present one.
+/// Contexts do not share a node. Spring keeps the contexts of earlier tests running, and on a
+/// shared node their jobs and election candidates would compete with those of the current context.
 final class NodeCustomizerFactory implements ContextCustomizerFactory {
   private static final String CLUSTER_BEAN = "quorateEmbeddedCluster";
 
@@ -61,8 +62,9 @@ final class NodeCustomizerFactory implements ContextCustomizerFactory {
           .addFirst(new MapPropertySource("embeddedQuorate", propertiesFor(cluster)));
     }
 
-    /// The properties that point the starter at the node. They also clear the user and the TLS
-    /// files, because those of a real cluster may not exist where the tests run.
+    /// The Spring properties that make the application's client connect to the embedded node. They
+    /// also clear the user and the TLS files, because those of a real cluster may not exist where
+    /// the tests run.
     private static Map<String, Object> propertiesFor(EmbeddedCluster cluster) {
       return Map.of(
           "quorate.endpoints", String.join(",", cluster.addresses()),

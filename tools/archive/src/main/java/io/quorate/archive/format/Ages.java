@@ -36,7 +36,8 @@ public final class Ages {
     last = next;
   }
 
-  /// Returns the total time that the log files span, up to the given time in the newest file.
+  /// Returns the total time that the archive's log files span, counting the newest file only up to
+  /// the given time.
   public long at(long time) {
     if (last == null) {
       return 0;

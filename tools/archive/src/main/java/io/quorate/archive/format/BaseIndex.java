@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// The index of a base, which is the last frame of the base's file. The frames before it hold the
-/// groups' snapshots, one after another. The file ends with the offset of the index frame, in 8
-/// bytes.
+/// The index of a base backup, which holds a snapshot of each group. The index is the last frame of
+/// the base's file. The frames before it hold the groups' snapshots, one after another. The file
+/// ends with the offset of the index frame, in 8 bytes.
 ///
 /// @param time the time of the base, in milliseconds since 1970. The snapshots show a moment before
 ///   this time

@@ -124,14 +124,14 @@ public record Catalog(
     return new Generation(archive, number, base, bytes, log);
   }
 
-  /// Returns the [Stretch] of log files that a backup can continue, or null if the newest files are
-  /// damaged or missing.
+  /// Returns the [Stretch] of log files to which a backup can append, or null if the newest files
+  /// are damaged or missing.
   public @Nullable Stretch open() {
     var last = stretches.isEmpty() ? null : stretches.getLast();
     return last != null && last.damage() == null && last.end().file() == lastNumber ? last : null;
   }
 
-  /// Whether a generation reaches the end of the archive.
+  /// Whether the log of a [Generation] continues without a gap up to the archive's newest log file.
   public boolean isCurrent(Generation generation) {
     var open = open();
     return open != null && open.files().containsKey(generation.number());

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// What the catalog needs from the head of a log file: its [LogHead] without the positions.
+/// The summary of a log file's first frame that the catalog needs. It is the file's [LogHead]
+/// without the log positions of the groups.
 ///
 /// @param length the size of the head's frame
 /// @param lastGroup the highest number that a group is known to have had, as in [Mark#lastGroup]

@@ -4,14 +4,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A base, and the log that follows it.
+/// One generation of an archive: a base backup with a snapshot of each group, and the archived log
+/// that follows it.
 ///
 /// @param number the number of the base, and of its first log file
 /// @param log the [Stretch] that contains that first log file; null if the file is missing or
 ///   damaged
 public record Generation(
     Archive archive, long number, BaseIndex base, long baseBytes, @Nullable Stretch log) {
-  /// The time of the first moment that can be restored from this generation.
+  /// The earliest time to which this generation can be restored.
   public long from() {
     return base.time();
   }
@@ -34,12 +35,13 @@ public record Generation(
     return log == null ? first() : at(log.end());
   }
 
-  /// Returns the id of the moment at a point of this generation's log.
+  /// Returns the [MomentId] of the state that results from replaying this generation's log up to
+  /// the given point.
   public MomentId at(LogPoint point) {
     return new MomentId(new ArchiveId(base.cluster(), archive.id().suffix()), number, point, 0, 0);
   }
 
-  /// Whether a log file of that number can be replayed on this base.
+  /// Whether the log file with the given number can be replayed on this generation's base backup.
   public boolean reaches(long file) {
     return file >= number && file <= last().point().file();
   }

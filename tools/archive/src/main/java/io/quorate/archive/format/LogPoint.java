@@ -1,6 +1,6 @@
 package io.quorate.archive.format;
 
-/// A place between the marks of an archive.
+/// A position in an archive's log, between two restore points ([Mark]s).
 ///
 /// @param file the number of a log file
 /// @param marks how many marks of that file are before the place

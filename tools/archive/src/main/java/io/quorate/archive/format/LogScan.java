@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Divides the log files of an archive into [Stretch]es, which are runs of consecutive files. It
-/// reads the head of each file, and the marks of the last file of each stretch.
+/// reads the [LogHead] of each file, and the [Mark]s of the last file of each stretch.
 final class LogScan {
   final List<Stretch> stretches = new ArrayList<>();
   final NavigableMap<Long, FileHead> heads = new TreeMap<>();
@@ -103,8 +103,9 @@ final class LogScan {
     lastNumber = number;
   }
 
-  /// Reads the marks of the previous file if a group has ended in it. A head that version 0.7.0
-  /// wrote omits such a group, so only the marks have its last revision.
+  /// Reads the [Mark]s of the previous log file if they record the end of a deleted group. A
+  /// [LogHead] that version 0.7.0 wrote omits such a group, so only the marks have its last
+  /// revision.
   private void findEndedGroups(Positions next) throws IOException {
     int created = next.lastGroup() - groups.lastGroup();
     if (head != null
@@ -155,7 +156,7 @@ final class LogScan {
     problems.add(new Problem(FileKind.LOG, number, what));
   }
 
-  /// Ends the current [Stretch], and reads the marks of its last file to find out where it ends.
+  /// Ends the current [Stretch], and reads the [Mark]s of its last file to find out where it ends.
   ///
   /// @param damage why the next file cannot continue the stretch; null if no next file is expected
   private void endStretch(@Nullable String damage) throws IOException {

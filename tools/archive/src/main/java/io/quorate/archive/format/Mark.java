@@ -5,7 +5,8 @@ import io.quorate.base.Codec;
 import io.quorate.base.WireReader;
 import java.util.List;
 
-/// A frame of a log file: a moment that can be restored, with the entries since the previous one.
+/// A restore point of the continuous backup, stored as one frame of a log file. It holds the log
+/// entries that have arrived since the previous restore point.
 ///
 /// @param time in milliseconds since 1970. All entries were decided before it
 /// @param lagMillis how far the archive lagged: the time since the slowest group was last known to

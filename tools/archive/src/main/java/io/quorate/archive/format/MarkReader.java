@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the marks of some log files in their order.
+/// Reads the restore points ([Mark]s) of a range of log files in order.
 public final class MarkReader implements Closeable {
   private final Archive archive;
   private final Iterator<Stretch.File> files;
@@ -33,7 +33,7 @@ public final class MarkReader implements Closeable {
         .willRead(wanted.keySet().stream().map(each -> archive.name(FileKind.LOG, each)).toList());
   }
 
-  /// Reads the next mark, or returns null at the end.
+  /// Reads the next [Mark], or returns null at the end.
   public @Nullable Mark next() throws IOException, DamagedFileException {
     while (frames == null || !frames.hasNext()) {
       if (!files.hasNext()) {
@@ -58,12 +58,12 @@ public final class MarkReader implements Closeable {
     return mark;
   }
 
-  /// The point in the log just after the last mark that was read.
+  /// The point in the log just after the last [Mark] that was read.
   public LogPoint point() {
     return point;
   }
 
-  /// The log positions of the groups after the last mark that was read.
+  /// The log positions of the groups after the last [Mark] that was read.
   public Positions positions() {
     return positions;
   }

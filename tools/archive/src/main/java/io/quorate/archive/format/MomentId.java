@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Identifies a state that can be restored, without relying on a group's name or on a clock. The
-/// state is that of a base after the marks up to a point have been applied to it.
+/// state is the result of replaying the archived log on a base backup, up to a [LogPoint].
 ///
 /// @param base the number of that base
 /// @param group the number of one group; 0 for all groups

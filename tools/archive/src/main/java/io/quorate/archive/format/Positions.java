@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// For each group that has not ended, the position in the group's log up to which its entries have
-/// been archived in a chain of log files.
+/// For each group that has not [ended][Mark#ended], the position in the group's log up to which its
+/// entries have been archived in a chain of log files.
 public final class Positions {
   /// A group number that no real group has. In the head of a log file, the entry with this number
-  /// stands for all groups that have ended.
+  /// stands for all groups that have [ended][Mark#ended].
   private static final int ENDED = 0;
 
   private final NavigableMap<Integer, Position> groups = new TreeMap<>();
@@ -31,9 +31,9 @@ public final class Positions {
     this.lastGroup = lastGroup;
   }
 
-  /// Whether a mark can follow these positions: each of its chunks must move its group forward, and
-  /// the mark must know all groups so far. The writer checks this before it writes a mark, and the
-  /// reader after it has read one.
+  /// Whether a [Mark] can follow these positions. Each of its chunks of entries must advance the
+  /// position of its group, and its highest group number must not be lower than the one recorded
+  /// here. The writer checks this before it writes a mark, and the reader after it has read one.
   public boolean areContinuedBy(Mark mark) {
     var reached = new TreeMap<Integer, Position>();
     for (var chunk : mark.chunks()) {
@@ -46,7 +46,7 @@ public final class Positions {
     return mark.lastGroup() >= lastGroup;
   }
 
-  /// Advances these positions past a mark that was read from a file. Throws if the mark does not
+  /// Advances these positions past a [Mark] that was read from a file. Throws if the mark does not
   /// [continue][#areContinuedBy] them.
   ///
   /// @param number the number of the mark within its file, starting at 1
@@ -82,7 +82,8 @@ public final class Positions {
     return revisions.getOrDefault(group, 0L);
   }
 
-  /// The highest revision of any group that has ended.
+  /// The highest revision that any deleted group has reached, among the groups whose
+  /// [end][Mark#ended] is archived.
   public long endedRevision() {
     return endedRevision;
   }

@@ -26,8 +26,8 @@ public record Stretch(
     /// show. That version sealed a file when the clock had moved by a minute in either direction.
     private static final long OLD_RANGE_MILLIS = 120_000;
 
-    /// Whether the file records a step of the clock: it has no marks, but the next head has another
-    /// time.
+    /// Whether this log file exists only to record a jump of the wall clock. Such a file has no
+    /// [Mark]s, but the head of the next file has a different time.
     public boolean isStep() {
       return length == head.length() && until != head.time();
     }
@@ -38,7 +38,8 @@ public record Stretch(
       return isStep() || until < head.time();
     }
 
-    /// Whether the clock may have shown a time of this range while the file was written.
+    /// Whether the wall clock may have shown any time between `from` and `to` while this log file
+    /// was written.
     public boolean mayOverlap(long from, long to) {
       long margin = head.isOld() ? OLD_RANGE_MILLIS : 0;
       return !isStep()
@@ -47,7 +48,7 @@ public record Stretch(
     }
   }
 
-  /// The time of the last mark in this stretch.
+  /// The time of the last [Mark] in this stretch.
   public long until() {
     return files.lastEntry().getValue().until;
   }

@@ -35,17 +35,19 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Installs the base of a generation, and applies its marks in their order.
+/// Replays one generation of an archive: loads its base backup, and then applies the entries of its
+/// restore points (marks) in order.
 public final class ArchiveReplay implements Closeable {
   /// Receives the events of the groups that the replay was asked for.
   interface Observer {
     Observer NONE = new Observer() {};
 
-    /// Called when the replay opens a group, which either has the state of the base or is new.
+    /// Called when the replay opens a group, which is either loaded from the base backup or newly
+    /// created.
     default void onOpened(ReplayedGroup group) {}
 
-    /// Called when a group has its name, so that clients could use it from here on. A group that is
-    /// being restored has no name yet.
+    /// Called once a group is listed under its name, so that clients could use it from this point
+    /// of the log on. A group that is still being restored has no name yet.
     default void onNamed(ReplayedGroup group) {}
 
     default void afterEntry(ReplayedGroup group, Arrival arrival) {}
@@ -53,13 +55,13 @@ public final class ArchiveReplay implements Closeable {
     default void onDeleted(ReplayedGroup group, Arrival arrival) {}
   }
 
-  /// Describes the mark with which an entry reached the archive.
+  /// Describes the restore point (mark) with which a log entry reached the archive.
   ///
   /// @param before the time of the previous moment that can be restored
   /// @param pointBefore the point of that moment
   record Arrival(long time, long before, LogPoint pointBefore, String file) {}
 
-  /// An entry that is read, but not applied yet.
+  /// A log entry that has been read from the archive, but not applied yet.
   ///
   /// @param revision the revision that the group had after it; 0 if it is unknown
   private record Waiting(Entry entry, long revision, Arrival arrival) {}
@@ -99,8 +101,8 @@ public final class ArchiveReplay implements Closeable {
 
   private @Nullable MarkReader marks;
 
-  /// The log point of the mark that is being applied. Between two marks, it is the point of the
-  /// last applied mark.
+  /// The position of the replay in the archived log. It is that of the restore point (mark) that is
+  /// being applied, or otherwise that of the last one applied.
   private LogPoint point;
 
   private long time;
@@ -140,9 +142,10 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  /// Fails if the base ends before its log begins. A base is always saved after its first log file
-  /// has begun, so such a base must be an older one that was copied in its place. Without this
-  /// check, the old base would be mistaken for the state of a later moment.
+  /// Fails if the base backup ends before the first entry of its generation's log. A base is always
+  /// saved after its first log file has begun, so such a base must be an older one that was copied
+  /// in its place. Without this check, the old base would be mistaken for the state of a later
+  /// moment.
   private void requireBaseMeetsLog() throws IOException, DamagedFileException, MalformedException {
     try (var head = new MarkReader(generation.archive(), generation.files(), point.file(), point)) {
       var _ = head.next();
@@ -197,7 +200,7 @@ public final class ArchiveReplay implements Closeable {
     return group;
   }
 
-  /// Opens a group whose log begins after the base.
+  /// Opens an empty store for a group that was created after the base backup.
   private void begin(GroupEntry entry) {
     if (selection.has(entry.number(), entry.name())) {
       var store = workspace.stores().open(entry.number(), EMPTY, DiskRoom.UNLIMITED);
@@ -209,8 +212,8 @@ public final class ArchiveReplay implements Closeable {
 
   // The methods below apply the archived log.
 
-  /// Applies the marks up to a point, or until a group has [ended][ReplayedGroup#endAt]. This
-  /// method may be called only once.
+  /// Applies the archive's restore points (marks) up to a given point, or until a group has
+  /// [ended][ReplayedGroup#endAt]. This method may be called only once.
   ///
   /// @param isDone is asked before each mark, and stops the replay if it returns true
   void advance(LogPoint until, BooleanSupplier isDone) throws IOException, DamagedFileException {
@@ -232,8 +235,8 @@ public final class ArchiveReplay implements Closeable {
       if (mark == null) {
         return;
       }
-      // The marks that were written before the time of the base count as having the time of the
-      // base.
+      // A restore point that was written before the time of the base backup is given the time of
+      // that base.
       isBeforeBase &= previous <= mark.time() && mark.time() < generation.from();
       var arrival = new Arrival(isBeforeBase ? time : mark.time(), time, before, reader.file());
       time = arrival.time;
@@ -377,7 +380,8 @@ public final class ArchiveReplay implements Closeable {
     return Protection.of(group.number() == ClusterPlan.DEFAULT_GROUP, needsLogin, needsCertificate);
   }
 
-  /// The time of the last applied mark, or of the base.
+  /// The time of the last applied restore point, or the time of the base backup if no later one has
+  /// been applied.
   public long time() {
     return time;
   }
@@ -395,13 +399,14 @@ public final class ArchiveReplay implements Closeable {
     return generation.at(other);
   }
 
-  /// The time of the last mark that was read, even if the base is newer than that mark.
+  /// The time of the last restore point that was read, even if the base backup is newer than that
+  /// restore point.
   long markTime() {
     return marks == null || generation.log() == null ? time : marks.time();
   }
 
-  /// Whether the base has entries that the marks applied so far lack. The replayed state then
-  /// contains writes of later moments.
+  /// Whether the base backup contains entries that come after the restore points applied so far.
+  /// The replayed state then includes writes from after the replay's current position.
   boolean isBaseAhead() {
     var logged = requireNonNull(marks).positions().groups();
     return groups.values().stream()
@@ -411,15 +416,15 @@ public final class ArchiveReplay implements Closeable {
                     || logged.containsKey(each.number())));
   }
 
-  /// How far the archive lagged behind the cluster at the last applied mark, as in
+  /// How far the archive lagged behind the cluster at the last applied restore point, as in
   /// [Mark#lagMillis].
   long lagMillis() {
     return lagMillis;
   }
 
-  /// The groups that were asked for and have a name now, in the order of their numbers. A group
-  /// that has reached the wanted revision counts even if it is deleted, because its last entries
-  /// may reach the archive together with its deletion, or after it.
+  /// Returns the requested groups that exist under a name at this point of the replay, in the order
+  /// of their numbers. A group that has reached the wanted revision counts even if it is deleted,
+  /// because its last entries may reach the archive together with its deletion, or after it.
   public List<ReplayedGroup> named() {
     return groups.values().stream()
         .filter(each -> (directory.exists(each.number()) || each.hasEnded()) && isWanted(each))

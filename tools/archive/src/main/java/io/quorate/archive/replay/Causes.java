@@ -106,9 +106,10 @@ final class Causes {
     return holds(number, group -> group.applied() >= MemtableFlusher.entryAt(position));
   }
 
-  /// Whether the coordinator has decided a transaction. The client's session in the coordinator
-  /// shows that, even if the decision itself was forgotten before the base. The session must have
-  /// been opened first, and its id is the position of the command that opened it.
+  /// Whether the coordinator group has decided a transaction. This is read from the client's
+  /// session in that group, which shows it even if the decision record was removed before the base
+  /// backup. The replay must first have applied the command that opened the session, whose log
+  /// position is the session's id.
   private boolean isDecided(TransactionId id) {
     return hasApplied(id.coordinator(), id.session())
         && holds(

@@ -34,7 +34,7 @@ public final class Changes implements ArchiveReplay.Observer {
 
   /// One archived change of a key, or the deletion of its group.
   ///
-  /// @param time the time of the first mark that has the change
+  /// @param time the time of the first restore point (mark) that contains the change
   /// @param before the time of the last mark that lacks it
   /// @param allBefore the id of the moment of that mark, for all groups
   /// @param groupBefore the id of the group's state just before the change

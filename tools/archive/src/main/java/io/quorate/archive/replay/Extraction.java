@@ -24,7 +24,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The replayed state of one moment of an archive, which can be written as an ordinary backup.
+/// The state of an archive at one restorable moment, obtained by a replay. It can be written out as
+/// an ordinary backup.
 public final class Extraction implements Closeable {
   /// Takes the bytes of a snapshot file.
   public interface Sink {
@@ -35,8 +36,8 @@ public final class Extraction implements Closeable {
   /// seconds, so a smaller lag is normal.
   static final long USUAL_LAG_MILLIS = 15_000;
 
-  /// The time within which one mark usually follows another. A longer gap before the requested time
-  /// causes a warning.
+  /// The time within which one restore point usually follows another. A longer gap before the
+  /// requested time causes a warning.
   private static final long USUAL_WAIT_MILLIS = 3_000;
 
   private final ArchiveReplay.Ports ports;
@@ -116,8 +117,8 @@ public final class Extraction implements Closeable {
     throw moments.before(candidates.getLast().first().point(), why);
   }
 
-  /// Whether the index of a base shows that the group is already past the revision. That saves
-  /// reading the base.
+  /// Whether the index of a base backup shows that the group was already past the wanted revision.
+  /// If so, the base need not be read.
   private static boolean hasPassed(Generation generation, @Nullable String group, long revision) {
     return group != null
         && revision != 0
@@ -130,8 +131,9 @@ public final class Extraction implements Closeable {
   private boolean reaches(@Nullable String group) throws IOException {
     boolean isOwnBase = generation.number() <= id.base();
     try {
-      // The base that the id names may already contain the wanted revision. A replay from an older
-      // base may then need marks after the id's point to reach that revision.
+      // The base backup that the requested id names may already contain the wanted revision. A
+      // replay from an older base may then have to continue past the id's log point to reach that
+      // revision.
       replay.advance(
           id.hasAllGroups() || generation.number() >= id.base() ? id.point() : LogPoint.END,
           () -> false);
@@ -191,8 +193,8 @@ public final class Extraction implements Closeable {
     if (candidates.size() != 1 || !revisions.keepsItsGroup(candidates.getFirst())) {
       return of(ports, catalog, revisions.find(), group);
     }
-    // Only one group of that name can have had the revision, so there is no need to search by
-    // replaying.
+    // Only one group with the requested name can have had the wanted revision, so no replay is
+    // needed to find the group.
     return of(ports, catalog, candidates.getFirst().last().ofGroup(0, revision), group);
   }
 
@@ -221,7 +223,7 @@ public final class Extraction implements Closeable {
     }
   }
 
-  /// Replays up to the last mark at or before a time.
+  /// Replays up to the last restore point at or before a time.
   ///
   /// @param group the name of the group to extract, or null for all groups
   /// @throws ArchiveException unless exactly one moment has that time, and can be restored
@@ -248,14 +250,14 @@ public final class Extraction implements Closeable {
 
   /// The id of the extracted moment.
   public MomentId id() {
-    // An id that comes from a request for a revision names neither the number of the group nor the
-    // mark, so they are taken from the replay.
+    // If the operator has asked for a revision, the id contains neither the group's number nor the
+    // restore point, so both are taken from the replay.
     return id.group() == 0 && id.revision() != 0
         ? replay.id().ofGroup(replay.named().getFirst().number(), id.revision())
         : id;
   }
 
-  /// When the moment reached the archive.
+  /// The time at which the extracted state reached the archive.
   public long time() {
     return id.hasAllGroups() && generation.number() > id.base() ? replay.markTime() : replay.time();
   }

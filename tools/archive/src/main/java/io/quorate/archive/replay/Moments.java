@@ -57,9 +57,10 @@ public final class Moments {
     return beginnings;
   }
 
-  /// Returns the id of the newest moment, which is that of the last mark. If the newest files are
-  /// damaged, this method throws, and the operator has to name an earlier moment explicitly,
-  /// because restoring that moment loses writes which another copy of the files may still have.
+  /// Returns the id of the newest moment, which is the archive's last restore point. If the newest
+  /// files are damaged, this method throws, and the operator has to name an earlier moment
+  /// explicitly, because restoring that moment loses writes which another copy of the files may
+  /// still have.
   public MomentId latest() {
     var newest = all().getLast();
     // Version 0.7.0 uses the same file names for every cluster, so a copied directory may mix the
@@ -80,7 +81,7 @@ public final class Moments {
     return "--moment %s  %s".formatted(id, description);
   }
 
-  /// Returns the id of the last mark at or before a time.
+  /// Returns the id of the last restore point at or before a time.
   ///
   /// @throws ArchiveException if there is none, or if the clock has passed that time repeatedly
   public MomentId at(long time) throws IOException {
@@ -105,8 +106,8 @@ public final class Moments {
 
   private void find(Generation generation, long time, List<Found> found) throws IOException {
     int earlier = found.size();
-    // The base may contain writes from after the first marks of its log, so those marks cannot be
-    // restored from it.
+    // A base backup may contain writes that are newer than the first restore points of its log, so
+    // those restore points cannot be restored from it.
     boolean isBeforeBase = time < generation.from();
     for (var file : generation.files().values()) {
       if (file.mayOverlap(time, time)) {
@@ -177,7 +178,8 @@ public final class Moments {
         before.get().until());
   }
 
-  /// The generations whose bases may lead to a moment, newest first.
+  /// Returns the generations from whose base backups a replay may reach the given moment, newest
+  /// first.
   ///
   /// @throws ArchiveException if there is none
   List<Generation> leadingTo(MomentId id) {

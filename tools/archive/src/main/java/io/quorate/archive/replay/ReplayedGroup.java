@@ -79,8 +79,9 @@ public final class ReplayedGroup {
     return isNamed && store.revision() >= lastRevision;
   }
 
-  /// The revision of the store before the command that wrote the given revision. One command of a
-  /// tree may write several revisions. Empty if no command of the last entry wrote it.
+  /// Returns the revision that the store had before the command that wrote the given revision. This
+  /// need not be the preceding revision, because one command on a ZooKeeper tree may write several
+  /// revisions. The result is empty if no command of the last applied entry wrote the revision.
   OptionalLong revisionBefore(long written) {
     var start = commandStarts.lower(written);
     return start == null ? OptionalLong.empty() : OptionalLong.of(start);

@@ -58,9 +58,9 @@ final class Revisions {
     return generation.base().partOf(name).filter(part -> part.revision() <= revision).isPresent();
   }
 
-  /// Whether the name certainly belongs to one and the same group from a base to the end of the
-  /// following generation. The following generation counts too, because the next base may already
-  /// contain a new group that the log records only later.
+  /// Whether the group name certainly refers to the same group from this generation's base backup
+  /// to the end of the following generation. The following generation counts too, because the next
+  /// base may already contain a new group that the log records only later.
   boolean keepsItsGroup(Generation generation) {
     var log = generation.log();
     if (log == null || name.equals(GroupEntry.DEFAULT)) {

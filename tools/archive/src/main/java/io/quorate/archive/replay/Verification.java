@@ -17,10 +17,11 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Replays generations of an archive, and compares the result with the next base.
+/// Verifies an archive: replays the log of each generation on its base backup, and compares the
+/// result with the next base backup.
 public final class Verification {
-  /// The range of marks that were replayed on one base, and whose revisions matched those of the
-  /// cluster.
+  /// The range of restore points that were replayed on one base backup, and whose revisions matched
+  /// those of the cluster.
   ///
   /// @param lagMillis the lag of the last mark
   /// @param compared the number of groups whose whole state has matched that in the next base
@@ -33,7 +34,7 @@ public final class Verification {
   /// @param problems a sentence for each damaged or missing file
   public record Result(List<Interval> intervals, List<String> problems) {}
 
-  /// The state of a group in a base.
+  /// The applied index and the state hash that a group has in a base backup.
   private record Recorded(long applied, long hash) {}
 
   private final ArchiveReplay.Ports ports;
@@ -93,8 +94,9 @@ public final class Verification {
       if (replaysLog) {
         var end = successor == null ? LogPoint.END : successor.first().point();
         try {
-          // The state of the next base is reached only some marks after that base's first log file
-          // has begun. So the replay continues until all groups have reached it.
+          // The next base backup was taken a few restore points after its first log file began. So
+          // the replay continues into that file until each group has reached its state in the next
+          // base.
           replay.advance(
               LogPoint.END, () -> !replay.point().isBefore(end) && comparison.expected.isEmpty());
         } finally {
@@ -120,7 +122,8 @@ public final class Verification {
   private final class Comparison implements ArchiveReplay.Observer {
     private final @Nullable Generation successor;
 
-    /// The groups of the next base that the replay has not reached yet.
+    /// The groups' states in the next base backup that the replay has not reached yet, by group
+    /// number.
     private final Map<Integer, Recorded> expected;
 
     private final Map<Integer, Recorded> ofOwnBase = new TreeMap<>();

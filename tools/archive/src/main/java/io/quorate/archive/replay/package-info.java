@@ -1,4 +1,4 @@
-/// Applies the log of an archive to its base, with the stores that a node uses. It needs no
+/// Replays the archived log on a base backup, with the same stores that a node uses. It needs no
 /// cluster, and runs in the caller's thread.
 @NullMarked
 package io.quorate.archive.replay;

@@ -102,7 +102,7 @@ public final class Upload {
     return local.id().equals(archive.id());
   }
 
-  /// Uploads the log up to a moment.
+  /// Uploads the archive's log files up to the given restorable moment.
   ///
   /// @return whether that moment can be restored from the bucket
   public boolean sendLog(Status.End end) throws IOException {
@@ -164,7 +164,8 @@ public final class Upload {
         send(FileKind.LOG, number, logSize);
         return true;
       }
-      // A base is uploaded only after its first log file, or readers would report damage.
+      // A base backup is uploaded only after its first log file, because readers of the bucket
+      // would otherwise report that file as missing.
       var baseSize = bases.get(number);
       if (baseSize != null
           && sizeOf(FileKind.LOG, number) >= 0

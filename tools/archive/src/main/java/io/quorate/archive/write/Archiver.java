@@ -78,8 +78,8 @@ public final class Archiver {
   private LogHead.@Nullable Origin origin;
   private LogReaders readers;
 
-  /// The number of the oldest base from which the newest mark can be restored, as in
-  /// [Status.End#firstBase]; 0 while no intact base leads to that mark.
+  /// The number of the oldest base backup from which the newest restore point can be restored, as
+  /// in [Status.End#firstBase]; 0 while there is no such intact base.
   private long firstBase;
 
   private @Nullable BaseWriter saving;
@@ -176,8 +176,8 @@ public final class Archiver {
   }
 
   /// Creates log readers that continue at the end of the existing archive. If the wall clock is
-  /// behind the time of the last mark, it has stepped back. A step forward cannot be distinguished
-  /// from a pause of the backup.
+  /// behind the time of the last restore point, it has stepped back. A step forward cannot be
+  /// distinguished from a pause of the backup.
   private LogReaders readAfter(Stretch open) {
     long pause = clock.now() - open.until();
     if (pause <= -WallClock.MIN_STEP_MILLIS) {
@@ -223,8 +223,8 @@ public final class Archiver {
             end);
   }
 
-  /// Writes a last mark with the entries that have arrived, and stops the archiver. No call to the
-  /// cluster begins afterwards.
+  /// Writes a last restore point with the entries that have arrived, and stops the archiver. No
+  /// call to the cluster begins afterwards.
   void stop() {
     if (!isStopped) {
       mark();
@@ -247,7 +247,7 @@ public final class Archiver {
 
   // The methods below write the log files.
 
-  /// Writes the next mark, with the entries that have arrived since the last one.
+  /// Writes the next restore point (mark), with the entries that have arrived since the last one.
   ///
   /// @return false if no mark could be made or written, so that any entries still wait
   private boolean mark() {
@@ -262,8 +262,8 @@ public final class Archiver {
     require(readers.marked().areContinuedBy(mark), "a restore point does not continue the archive");
     long completeAt = loop.elapsed() - mark.lagMillis();
     try {
-      // While no chain of log files has begun, the mark is discarded, because a new chain needs no
-      // entries from before its base.
+      // If no series of log files has been started yet, the restore point is discarded, because a
+      // new series needs no entries from before its base backup.
       if (log.hasChain()) {
         if (log.isDue(settings.limits)) {
           roll();
@@ -390,8 +390,9 @@ public final class Archiver {
     }
   }
 
-  /// Asks for a new base if the inspection has found damage. The chain continues, because the next
-  /// base needs only the log files that follow it.
+  /// Asks for a new base backup if the inspection has found a damaged file. The current series of
+  /// log files is continued nevertheless, because the new base needs only the log files that follow
+  /// it.
   private void onInspected(@Nullable String damage) {
     if (damage != null) {
       failures++;
@@ -457,7 +458,7 @@ public final class Archiver {
     long ageMark = Math.max(log.ageMark(), ages.at(clock.now()));
     generations.add(new Generations.Base(number, writer.time(), ageMark, writer.length()));
     try {
-      roll(); // The head of the new log file names the new base.
+      roll(); // A new log file is started, so that its first frame records the new base backup.
       inspect(files.list());
     } catch (IOException e) {
       onWriteFailure(String.valueOf(e.getMessage()));

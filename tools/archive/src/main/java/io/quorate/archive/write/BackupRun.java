@@ -151,7 +151,7 @@ public final class BackupRun {
     if (archive.id().suffix() != 0) {
       return archive;
     }
-    // differs from the suffix that a new archive would get
+    // the suffix is changed so that it differs from the one that a new archive would get
     var id = new ArchiveId(cluster, suffix % ArchiveId.MAX_SUFFIX + 1);
     files.touch(Archives.idFile(id));
     return new Archive(id, "", files, compression);

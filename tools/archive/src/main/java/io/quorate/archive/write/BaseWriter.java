@@ -19,7 +19,7 @@ public final class BaseWriter {
   private static final int FRAME_BYTES = 1 << 20;
 
   /// The file is forced to disk after this many bytes, because one large flush at the end would
-  /// delay the marks.
+  /// delay the writing of restore points.
   private static final long FORCE_BYTES = 32 << 20;
 
   private final Archive archive;

@@ -40,9 +40,9 @@ final class Generations {
     this.files = files;
     this.loop = loop;
     for (var each : catalog.generations()) {
-      // The base was taken at some time while its first log file was written. It is dated at the
-      // end of that file, so that the inaccuracy can only keep the previous generation longer than
-      // needed.
+      // The base backup was taken at some time while its first log file was written. For the
+      // retention policy, it is dated at the end of that file, so that the inaccuracy can only keep
+      // the previous generation longer than needed.
       long ageMark = ages.beginningOf(each.number() + 1);
       bases.add(new Base(each.number(), each.from(), ageMark, each.baseBytes()));
       if (each.log() == null) {

@@ -44,7 +44,7 @@ final class GroupReader {
   /// log) began; -1 before the first barrier.
   private int barrierDeletions = -1;
 
-  /// The applied index after that barrier.
+  /// The group's applied index after the last barrier, which is a linearizable read of its log.
   private long barrierIndex;
 
   /// Creates the reader of one group's log.
@@ -70,7 +70,8 @@ final class GroupReader {
     return position != null;
   }
 
-  /// Whether it is still unclear if the group's log has a gap, which the next calls may find.
+  /// Whether it is still unclear if entries are missing between the archive and the log that the
+  /// nodes have. The next calls may find such a gap.
   boolean isInDoubt() {
     return isInDoubt;
   }
@@ -84,8 +85,8 @@ final class GroupReader {
     return currentAt;
   }
 
-  /// Whether this reader has all entries that its group had decided by the time that `deletions`
-  /// deleted groups were known.
+  /// Whether this reader has fetched all entries that its group had decided when the number of
+  /// known group deletions reached `deletions`.
   boolean hasPassed(int deletions) {
     return barrierDeletions == deletions && position != null && position.index() >= barrierIndex;
   }
@@ -118,8 +119,8 @@ final class GroupReader {
         this::onFailure);
   }
 
-  /// How long the next call waits for entries. The group `default` never sleeps, and always gets
-  /// the shortest wait, so that its answers cause a mark every second.
+  /// How long the next call waits for entries. The group `default` always gets the shortest wait,
+  /// even while it is idle, so that its answers cause a restore point every second.
   private long waitMillis() {
     return group == ClusterPlan.DEFAULT_GROUP
         ? MIN_WAIT_MILLIS

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Looks for missing and damaged files in the newest generation. It reads them a little at a time,
-/// and rests between two passes.
+/// Looks for missing and damaged files in the newest generation. It reads the generation's files a
+/// little at a time, and pauses between two passes over them.
 
 final class Inspection {
   private static final long STEP_BYTES = 8 << 20;

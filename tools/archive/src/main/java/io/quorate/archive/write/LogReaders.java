@@ -14,7 +14,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the logs of all groups for one chain, and collects their entries for the next mark.
+/// Reads the logs of all groups for one chain (a series of log files without a gap), and collects
+/// their entries for the next restore point, or mark.
 ///
 /// When a group is deleted, its last entries may never be read, and entries of other groups may
 /// depend on them. So a mark says that a group has [ended][Mark#ended] only after all other groups
@@ -32,13 +33,13 @@ final class LogReaders {
 
     void onFailure(String what);
 
-    /// Reports that the waiting entries have reached half of their size limit, so the next mark
-    /// should be written immediately.
+    /// Reports that the waiting entries have reached half of their size limit, so the next restore
+    /// point should be written immediately.
     void onMuchWaiting();
   }
 
-  /// The maximum total size of the entries that wait for a mark. The same limit applies to the
-  /// entries that the calls in flight may return.
+  /// The maximum total size of the entries that wait to be written with the next restore point. The
+  /// same limit applies to the entries that the calls in flight may return.
   private static final int MAX_BYTES = 16 << 20;
 
   private static final int MIN_SHARE = 16 << 10;
@@ -59,8 +60,8 @@ final class LogReaders {
   private long waitingBytes;
   private boolean hasNews;
 
-  /// The log positions of the groups at the last mark. In a new chain, this field is null until the
-  /// group `default` has answered.
+  /// The log positions of the groups at the last restore point. In a new series of log files, this
+  /// field is null until the group `default` has answered.
   private @Nullable Positions marked;
 
   /// The applied index of `default` that [#lastGroup] and [#isRestoring] come from; -1 at first.
@@ -69,7 +70,8 @@ final class LogReaders {
   private int lastGroup;
   private boolean isRestoring;
 
-  /// Creates the readers for a new chain, or for the continuation of an existing one.
+  /// Creates the readers for a new chain (a series of log files without a gap), or for the
+  /// continuation of an existing one.
   ///
   /// @param marked the positions of the chain to continue; null for a new chain
   /// @param markedAt the time of those positions, as a reading of [Loop#elapsed]
@@ -110,23 +112,23 @@ final class LogReaders {
 
   // The methods below are called by the [Archiver].
 
-  /// The log positions of the groups at the last mark.
+  /// The log positions of the groups at the last restore point.
   Positions marked() {
     return requireNonNull(marked);
   }
 
-  /// Whether a base may begin now. The log position of each group must be known, because the reader
-  /// of a large group would never catch up if it began after the base. And no group may be in the
-  /// middle of a restore, because the base would lack that group, and the group's first entries may
-  /// be in log files from before the base.
+  /// Whether a base backup may begin now. The log position of each group must be known, because the
+  /// reader of a large group would never catch up if it began after the base. And no group may be
+  /// in the middle of a restore, because the base would lack that group, and the group's first
+  /// entries may be in log files from before the base.
   boolean allowBase() {
     return directoryIndex > 0
         && !isRestoring
         && readers.values().stream().allMatch(GroupReader::hasPosition);
   }
 
-  /// Whether the reader of some group lags so far that a new base would contain writes that the
-  /// next marks lack.
+  /// Whether the reader of some group lags so far that a new base backup would contain writes that
+  /// the next restore points do not have yet.
   boolean isFarBehind() {
     return readers.values().stream()
         .anyMatch(each -> each.isBehind() && loop.elapsed() - each.currentAt() > FAR_BEHIND_MILLIS);
@@ -136,10 +138,10 @@ final class LogReaders {
     return isRestoring;
   }
 
-  /// Builds the next mark, or returns null if no node has answered since the last one. After a
-  /// pause, it also returns null until it is clear that no group has a gap, because the archive
-  /// would otherwise seem to cover the pause. If entries pile up, the mark is built anyway, and its
-  /// lag shows the pause.
+  /// Builds the next restore point (mark), or returns null if no node has answered since the last
+  /// one. After a pause of the backup, it also returns null until it is clear that no group's log
+  /// has a gap, because the archive would otherwise seem to cover the pause. If entries pile up,
+  /// the mark is built anyway, and its lag shows the pause.
   @Nullable Mark nextMark(long time) {
     if (!hasNews
         || (!isMuchWaiting() && readers.values().stream().anyMatch(GroupReader::isInDoubt))) {
@@ -172,12 +174,12 @@ final class LogReaders {
   }
 
   /// Whether the readers may fetch more entries. It is false once entries have piled up because the
-  /// marks cannot be written.
+  /// restore points cannot be written.
   boolean hasRoom() {
     return waitingBytes < MAX_BYTES;
   }
 
-  /// The number of groups that were found deleted.
+  /// The number of group deletions that the readers have noticed so far.
   int deletions() {
     return deletions;
   }

@@ -19,14 +19,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Appends marks to the log files. It never changes a byte that it has written. After a failure, it
-/// continues with a new file, whose head says where the previous one ends.
+/// Appends restore points (marks) to the log files. It never changes a byte that it has written.
+/// After a failure, it continues with a new file, whose head says where the previous one ends.
 final class LogWriter {
   private final Archive archive;
   private final ArchiveFiles files;
   private final Ages ages;
 
-  /// The durable length of each file of the present chain, by its number.
+  /// The durable length of each log file in the current series of consecutive files, by file
+  /// number.
   private final NavigableMap<Long, Long> lengths = new TreeMap<>();
 
   /// The number of the newest file; 0 if there is none.
@@ -37,13 +38,14 @@ final class LogWriter {
 
   private long markedAt;
 
-  /// The sum of the clock steps, in milliseconds, that no file records yet.
+  /// The sum of the jumps of the wall clock, in milliseconds, that no log file records yet.
   private long step;
 
-  /// The newest log file while marks may be appended to it, and otherwise null.
+  /// The newest log file while restore points may be appended to it, and otherwise null.
   private ArchiveFiles.@Nullable Output file;
 
-  /// The number of the first file of the chain; 0 if the next file begins a chain.
+  /// The number of the first file in the current chain (a series of log files without a gap); 0 if
+  /// the next file begins a new chain.
   private long chain;
 
   LogWriter(Catalog catalog, ArchiveFiles files, Ages ages) throws IOException {
@@ -53,8 +55,8 @@ final class LogWriter {
     this.number = catalog.lastNumber();
     var open = catalog.open();
     if (open != null) {
-      // A command that was killed may have left its last mark only in the page cache, so the file
-      // is forced to disk.
+      // A command that was killed may have left its last restore point only in the page cache, so
+      // the file is forced to disk.
       files.force(archive.name(FileKind.LOG, number));
       open.files().forEach((each, known) -> lengths.put(each, known.length()));
       chain = open.files().lastEntry().getValue().head().chain();
@@ -80,7 +82,8 @@ final class LogWriter {
     ages.forgetBefore(first);
   }
 
-  /// The time of the last mark as [Ages] counts it.
+  /// The time of the last restore point on the scale of [Ages], which leaves out jumps of the wall
+  /// clock.
   long ageMark() {
     return ages.at(markedAt);
   }
@@ -89,7 +92,8 @@ final class LogWriter {
     return chain != 0;
   }
 
-  /// Ends the present chain, so that the next file begins a new one.
+  /// Ends the current chain (a series of log files without a gap), so that the next file begins a
+  /// new one.
   void endChain() {
     chain = 0;
   }
@@ -98,13 +102,13 @@ final class LogWriter {
     step += millis;
   }
 
-  /// Returns the time for the next mark. Unless the clock steps, that time is later than the time
-  /// of the previous mark, so no two marks share a time.
+  /// Returns the time for the next restore point. Unless the wall clock jumps, that time is later
+  /// than the time of the previous restore point, so no two of them share a time.
   long timeOfNextMark(long now) {
     return hasChain() ? Math.max(now, markedAt + step + 1) : now;
   }
 
-  /// Whether the next mark needs a new file.
+  /// Whether the next restore point must go into a new log file.
   boolean isDue(Archiver.Limits limits) {
     return file == null
         || step != 0
@@ -139,7 +143,7 @@ final class LogWriter {
     markedAt = time;
   }
 
-  /// Appends a mark, and forces it to disk.
+  /// Appends a restore point to the log, and forces it to disk.
   void append(Mark mark) throws IOException {
     lengths.put(number, length() + write(Mark.CODEC.encode(mark)));
     markedAt = mark.time();

@@ -27,7 +27,9 @@ final class WallClock {
     long before = loop.elapsed();
     long step = loop.now() - before - offset;
     if (loop.elapsed() - before > MIN_STEP_MILLIS / 10) {
-      return 0; // A pause between the clock readings would look like a step.
+      // The thread has paused between the clock readings, which would look like a jump of the wall
+      // clock.
+      return 0;
     }
     offset += step;
     return Math.abs(step) < MIN_STEP_MILLIS ? 0 : step;

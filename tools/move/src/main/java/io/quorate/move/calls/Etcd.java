@@ -51,7 +51,8 @@ public final class Etcd implements AutoCloseable {
     this.cluster = cluster;
     var headers = new TreeMap<String, String>();
     headers.put(
-        Headers.HAS_LEADER, "true"); // a member without a leader would let a watch fall silent
+        // requires a leader, because a watch at a member without one would silently get no events
+        Headers.HAS_LEADER, "true");
     this.members = new Members(new Side(true, settings), headers, clock);
   }
 

@@ -21,7 +21,7 @@ public record History(Position from, List<KeyChange> changes, Position to) {
               new History(
                   Position.CODEC.read(in), in.list(1, KeyChange::read), Position.CODEC.read(in)));
 
-  /// Cuts changes into pieces that fit into one request.
+  /// Splits a sequence of key changes into [History] batches that each fit into one request.
   public static final class Cutter {
     private static final PartWriter.Size SIZE = PartWriter.Size.DEFAULT;
 
@@ -38,8 +38,8 @@ public record History(Position from, List<KeyChange> changes, Position to) {
       this.pieces = pieces;
     }
 
-    /// Sets the maximum size of the next pieces. A node may refuse a piece that is larger than the
-    /// default.
+    /// Sets the maximum size in bytes of the following batches of changes. A node may refuse a
+    /// batch that is larger than the default size.
     public void setMaxBytes(int limit) {
       maxBytes = limit;
     }

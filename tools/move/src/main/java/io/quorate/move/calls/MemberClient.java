@@ -66,8 +66,8 @@ public final class MemberClient implements AutoCloseable {
     if (side.isEtcd) {
       requests.forEach(request -> EtcdCalls.require(method, request));
     } else if (method.getFullMethodName().startsWith("etcdserverpb.")) {
-      // If the URL led to etcd instead of Quorate, this call of etcd's API could change etcd's
-      // users. To rule that out, a call that only Quorate accepts is sent first.
+      // This call is meant for Quorate but uses etcd's API, so it could change etcd's users if the
+      // URL led to etcd. To rule that out, a call that only Quorate accepts is sent first.
       var _ = call(EtcdMoveGrpc.getStateMethod(), MoveStateRequest.getDefaultInstance());
     }
     return withLogin(token -> link.call(method, requests, headersWith(token), timeout));

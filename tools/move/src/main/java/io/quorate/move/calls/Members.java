@@ -79,7 +79,7 @@ public final class Members implements AutoCloseable {
     return lastOutage;
   }
 
-  /// Makes the next work begin at a different member.
+  /// Makes the next call start at a different member.
   public void skip() {
     current = (current + 1) % connections.size();
   }

@@ -147,7 +147,8 @@ public record QuorateUsers(Members members, Clock clock) {
         addAgain(name, "");
       }
     } else if (!exists || !setPassword(name, hash)) {
-      // a random password for now: adding a user takes no hash
+      // Adding a user does not accept a password hash, so the user gets a random password until the
+      // hash is set.
       addAgain(name, "%x%x".formatted(clock.random(), clock.random()));
       var _ = setPassword(name, hash);
     }

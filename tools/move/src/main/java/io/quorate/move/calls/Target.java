@@ -67,7 +67,8 @@ public final class Target implements AutoCloseable {
     var _ = members.atOne(MemberClient::loggedIn);
   }
 
-  /// Whether the group gets the users of etcd, as `default` and a tenant do.
+  /// Whether etcd's users are copied to the target group. That is the case for `default`, and for a
+  /// group that belongs to a tenant.
   public boolean getsUsers() {
     if (isTenant == null && !isDefault()) {
       var _ = readTenant();

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 
 /// The users and roles of an etcd, converted to the form in which a tenant of Quorate gets them.
 public record TenantImport(List<User> users, List<Role> roles) {
-  /// A placeholder for the numbers that the cluster will assign in users and roles. Its encoding is
-  /// at least as long as that of any real number, so sizes are not underestimated.
+  /// A placeholder for the numeric fields of users and roles, whose real values the cluster assigns
+  /// later. Its encoding is at least as long as that of any real value, so sizes are not
+  /// underestimated.
   private static final int SOME_NUMBER = Integer.MAX_VALUE;
 
   /// Converts etcd's users and roles by giving them their full names, `NAME@GROUP`. If etcd has

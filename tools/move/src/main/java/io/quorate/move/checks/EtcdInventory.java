@@ -233,8 +233,8 @@ public final class EtcdInventory implements AutoCloseable {
       names.put(id, words[2]);
       Url.parse(words[0]).ifPresent(url -> watch(new OldAddress(url, migration), id));
     }
-    // The ignored URLs cannot be validated here, because the first command did not store the URLs
-    // that it knew.
+    // The ignored URLs cannot be validated here, because the command that began the cut-over did
+    // not store all URLs that it knew.
     requireKnownMembers();
   }
 

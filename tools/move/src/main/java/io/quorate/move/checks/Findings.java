@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// @param problems the findings that each forbid the cut-over
 /// @param accepted the risks that the operator has accepted, so that their findings are only
 ///   warnings
-// this module does not depend on Error Prone's annotations
+// The warning is suppressed because this module does not depend on Error Prone's annotations.
 @SuppressWarnings("AnnotateFormatMethod")
 public record Findings(
     List<String> passed, List<String> warnings, List<String> problems, List<Risk> accepted) {

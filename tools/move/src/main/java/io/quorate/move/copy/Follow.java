@@ -226,7 +226,8 @@ public final class Follow {
 
   private void reportLeftPause() {
     if (!Pause.all(etcd).isEmpty()) {
-      var _ = target.refresh(); // fails if the pause is that of a running cut-over
+      // this call fails if etcd was paused by a cut-over that is still running
+      var _ = target.refresh();
       log.say(Serving.describeLeftPause(target));
     }
   }
@@ -242,7 +243,8 @@ public final class Follow {
           new Following.Source(was.cluster(), etcd.members().urls(), was.addresses(), was.users()));
     }
     if (!target.isDefault()) {
-      var _ = target.readTenant(); // the group may have got or lost an owner
+      // the owner is read again, because the group may have got or lost one
+      var _ = target.readTenant();
     }
     if (target.getsUsers()) {
       followUsers();

@@ -164,9 +164,9 @@ final class SnapshotCopy {
     return keys;
   }
 
-  /// Adds a change to the first revision that the group lacks, unless the group has it. The change
-  /// is renumbered, because the added deletes take positions in that revision before its own
-  /// changes.
+  /// Sends a change as part of the first revision that the group lacks, unless the group already
+  /// has that change. The change gets a new position within the revision, because the deletes that
+  /// this class adds come before the revision's own changes.
   private void addToGap(KeyChange change) {
     var was = change.version();
     if (doneInGap.add(new Done(change.key(), was.isDelete()))) {

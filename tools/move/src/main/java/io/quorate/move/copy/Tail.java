@@ -35,7 +35,7 @@ final class Tail implements AutoCloseable {
   /// may end at once too.
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /// Small items of the spool are joined up to this size.
+  /// Small batches of changes from the spool are merged until they reach this size.
   private static final int JOINED_BYTES = PartWriter.Size.DEFAULT.bytes() / 2;
 
   private final Watcher watcher;

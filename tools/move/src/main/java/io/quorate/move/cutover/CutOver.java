@@ -247,8 +247,8 @@ public final class CutOver implements AutoCloseable {
         guard.checkEachMember().ifPresent(this::abandon);
       }
     } finally {
-      // Waits for the stop command even after a breach of the pause. Otherwise it could later stop
-      // an etcd that was started again.
+      // This waits for the stop command even if etcd has changed during the pause. Otherwise the
+      // command could later stop an etcd that was started again.
       while (exit.isEmpty()) {
         exit = command.await(LAG);
       }

@@ -32,8 +32,8 @@ public final class MoveException extends RuntimeException {
     QUORATE
   }
 
-  /// The failures that are transient, although each has a status code that would otherwise make it
-  /// final.
+  /// The errors that count as transient, although their status codes would otherwise classify them
+  /// as permanent.
   private static final List<Failure> PASSING =
       List.of(
           Failure.INVALID_TOKEN,

@@ -37,7 +37,7 @@ public record TenantCalls(ClusterOptions cluster, String group) {
 
   /// Adds the imported users and roles to the tenant, which keeps its other users and roles.
   ///
-  /// @return the users whose password hashes are too costly
+  /// @return the users whose password hashes the cluster has refused as too costly to check
   public List<String> add(TenantImport imported) {
     return call(target ->
         new QuorateUsers(target.members(), new SystemClock())

@@ -43,7 +43,9 @@ public class ReportJob {
         last.map(found -> Instant.parse(found.value().toString()))
             .orElse(end.minusSeconds(PERIOD_SECONDS));
     if (!start.isBefore(end)) {
-      return; // this instance is late, and another has done the work
+      // the report for this period already exists: this instance is late, and another instance has
+      // written it
+      return;
     }
     System.out.println("begins a report");
     Thread.sleep(WORK_MILLIS);
