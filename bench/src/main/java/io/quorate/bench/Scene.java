@@ -19,7 +19,7 @@ enum Scene {
   /// cluster.
   LIGHT,
 
-  /// A shorter version of [#LOAD], which measures only three of its rows.
+  /// A shorter version of [#LOAD], which makes only three of its measurements.
   SMALL,
   /// Measures every kind of request, sent to the leader and to a follower.
   LOAD,

@@ -16,7 +16,8 @@ import io.quorate.bench.systems.TreeNodes;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Makes each main call at the leader of three nodes, one at a time, and counts its work.
+/// Makes each of the main kinds of calls at the leader of a three-node cluster, one call at a time,
+/// and counts the work that the nodes do for it.
 final class CountedCalls {
   private static final Path DATA = Path.of("target/bench/counts");
   private static final int VALUE_BYTES = 3_000;

@@ -69,7 +69,8 @@ final class Counts {
     return Double.isNaN(value) ? "–" : number(value, ",");
   }
 
-  /// A table for the terminal, with the earlier count in brackets.
+  /// Formats the counts as a table for the terminal. Each count is followed by its value from
+  /// `before` in parentheses.
   String table(Counts before) {
     var text = new StringBuilder("%-14s".formatted("per call"));
     Arrays.stream(Work.values()).forEach(work -> text.append("%22s".formatted(work.title)));

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Times each row at two sizes that differ tenfold, with small and large values, fresh and after
-/// churn. The systems run side by side and take turns in each row, because the speed of a machine
-/// drifts.
+/// Times each benchmark [Row] on stores of two sizes that differ tenfold, with small and with large
+/// values, both freshly filled and after all keys have been rewritten. The systems run side by side
+/// and take turns in each row, because the speed of a machine drifts.
 public final class Features {
   /// The prefix of the names of this scene's rows in a data file.
   public static final String ROW = "features, ";
@@ -99,8 +99,8 @@ public final class Features {
     return row.name() + "; " + data.title();
   }
 
-  /// Warms a system up, with the same time for each row. etcd has no JIT compiler, so its warm-up
-  /// is shorter, and only warms the clients.
+  /// Warms a system up by running each benchmark row for the same length of time. etcd has no JIT
+  /// compiler, so its warm-up is shorter, and only serves to warm up the clients.
   private void warmUp(Side side, Data data) throws Exception {
     System.err.println("warm-up of " + side.system().title);
     side.fill(data);

@@ -50,7 +50,7 @@ final class KeySide implements Side {
   /// or in the middle of the pass if there was only one.
   private long oldRevision;
 
-  /// The revision from which [#REPLAYED] keys were written.
+  /// The revision from which a watch replays the writes of [#REPLAYED] keys.
   private long replayedRevision;
 
   /// Connects to the leader of a running cluster.

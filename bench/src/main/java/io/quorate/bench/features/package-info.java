@@ -1,4 +1,5 @@
-/// The scene `features`, which times each feature through each interface beside the peer.
+/// The benchmark scene `features`, which times each feature through each client interface, both in
+/// Quorate and in the system that it is compared with.
 ///
 /// A [Side] is a running system with the benchmark rows that it offers. [Features] fills each side
 /// with the same [Data], and lets the sides take turns in each row. [Ranking] lists the results,

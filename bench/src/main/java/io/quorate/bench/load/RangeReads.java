@@ -26,7 +26,7 @@ public final class RangeReads {
     expect("count", size, response.getCount());
   }
 
-  /// Gets the first of all keys.
+  /// Reads the range of all keys with a limit of 1, so that only the first key is returned.
   public void first() {
     var response = stub.range(Dataset.range(0, keys).setLimit(1).build());
     expect("keys with limit 1", 1, response.getKvsCount());

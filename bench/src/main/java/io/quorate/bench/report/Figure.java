@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 
 /// One figure in a cell of a published table.
 ///
-/// @param system the system whose value is shown, or with which Quorate is compared; empty for the
-///   mode of etcd that is better in this row
+/// @param system the system whose value is shown, or with which Quorate is compared; empty for
+///   whichever of etcd's two modes (with and without `--memory-mlock`) is better in this row
 record Figure(Kind kind, Optional<Product> system, Column column, String row) {
   enum Kind {
     MEDIAN,

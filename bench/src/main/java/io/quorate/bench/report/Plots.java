@@ -19,7 +19,7 @@ public final class Plots {
 
   private Plots() {}
 
-  /// The plots that the table has rows for, by the names of their files.
+  /// Draws each plot for which the table has measurements, and returns the plots by file name.
   public static Map<String, Svg> of(Table all) {
     var table = all.withBetterEtcd();
     var plots = new LinkedHashMap<String, Svg>();

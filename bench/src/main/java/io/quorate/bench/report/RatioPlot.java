@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Draws the ratio of Quorate to its peers in each row, with the columns side by side.
+/// Draws the ratio of Quorate's result to that of each other system, for each row of the benchmark.
+/// The [Column]s, such as new and warm clusters, are drawn side by side.
 final class RatioPlot {
   /// Matches the units at the end of the names of the main rows, which are plotted. The other rows
   /// give details, such as CPU time.
@@ -30,7 +31,8 @@ final class RatioPlot {
   /// a label.
   private static final int MAX_LABELS = 8;
 
-  /// A line of the plot. It has a bar in each column.
+  /// One row of the plot, which compares Quorate with one other system in one measurement. It has a
+  /// bar for each [Column].
   record Line(String row, Product peer) {}
 
   /// One bar of the plot, which compares Quorate with a peer in one row and column. Each ratio is

@@ -106,8 +106,9 @@ public final class Report {
     return titles;
   }
 
-  /// Whether a ratio is printed after a peer. If both modes of etcd were measured, they share one
-  /// ratio, which is printed after the second mode.
+  /// Whether the report prints a ratio after the results of the given system. If etcd was measured
+  /// both with and without `--memory-mlock`, the two modes share one ratio, which is printed after
+  /// the second.
   private static boolean hasRatio(Product peer, List<Product> peers) {
     return peer != Product.ETCD || !peers.contains(Product.ETCD_MLOCK);
   }

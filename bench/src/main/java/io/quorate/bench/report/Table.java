@@ -104,7 +104,8 @@ public final class Table {
     return RATE.matcher(row).find() ? ours / theirs : theirs / ours;
   }
 
-  /// The mode of etcd that has the better median in a row.
+  /// Returns whichever of etcd's two modes, with or without `--memory-mlock`, has the better median
+  /// in a row.
   Product betterEtcd(String row) {
     var plain = values(row, Product.ETCD);
     var locked = values(row, Product.ETCD_MLOCK);
@@ -114,7 +115,8 @@ public final class Table {
         : Product.ETCD;
   }
 
-  /// A copy in which each row has only the better mode of etcd, as [Product#ETCD].
+  /// Returns a copy of the table in which each row keeps only the better of etcd's two modes (with
+  /// or without `--memory-mlock`), listed as [Product#ETCD].
   Table withBetterEtcd() {
     var kept = new ArrayList<Sample>();
     for (var each : samples) {

@@ -55,8 +55,8 @@ public final class Application implements Workload {
   /// show in the percentile.
   private static final Duration PACE_BESIDE_LIST = Duration.ofMillis(5);
 
-  /// The factor by which the measurement of gets during a list runs longer than other rows, so that
-  /// 20 or more gets lie above its p99.
+  /// How many times longer than other measurements the gets during a list are measured. The longer
+  /// time ensures that at least 20 gets lie above the p99.
   private static final int BESIDE_LIST_FACTOR = 5;
 
   private interface Step {

@@ -23,7 +23,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 
 /// Small writes, reads and watches through a system's own Java client, or through ZooKeeper's.
-/// There is a client for each node, and they take turns, so no result depends on which node leads.
+/// There is a client for each node, and the calls rotate among the clients, so no result depends on
+/// which node leads.
 public final class Clients implements Workload {
 
   private static final List<Integer> IN_FLIGHT = List.of(1, 64, 256);

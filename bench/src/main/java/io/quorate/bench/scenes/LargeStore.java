@@ -42,8 +42,8 @@ public final class LargeStore implements AutoCloseable {
   private static final int LEASES = 5_000;
   private static final int WRITES_PER_SECOND = 600;
 
-  /// The number of writes per write of a pod: one in this many writes updates a pod, and the rest
-  /// renew leases.
+  /// The ratio of all writes to the writes of pods: one write in this many updates a pod, and the
+  /// rest renew leases.
   private static final int WRITES_PER_POD = 6;
 
   /// The time between compactions: a fifth of the period that Kubernetes uses. If the writes last

@@ -12,7 +12,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 
-/// Measures locks: many clients that compete for one lock, and one that locks and unlocks.
+/// Measures locks in two ways: with many clients that compete for one lock, and with a single
+/// client that locks and unlocks repeatedly.
 public final class Locks {
   private static final int CONTENDERS = 32;
   private static final String ALONE = "lock and unlock, one client";

@@ -38,8 +38,8 @@ public final class Neighbours {
     }
     if (!contender.system.isEtcd()) {
       // Each flood is run once as a warm-up, because it takes code paths that the JVM has not
-      // compiled yet. The flood of stored answers is left out, because its answers would stay, and
-      // leave no room for those of the measurement.
+      // compiled yet. `STORED_ANSWERS` is left out, because the answers that it makes the store
+      // keep would remain, and leave no room for those of the measurement.
       for (var flood : floods) {
         if (flood != Flood.STORED_ANSWERS) {
           beside(flood, length.dividedBy(2), new Table());

@@ -77,7 +77,7 @@ public final class PlacedLoad {
   ///
   /// @param client a client whose first endpoint has no replica of the group
   private static Map<String, QuorateClient> ways(QuorateClient client) {
-    client.only(1).get("key"); // waits for a leader
+    client.only(1).get("key"); // this read waits until the group has a leader
     var status = client.only(1).status();
     boolean leads =
         status.replicas().stream()

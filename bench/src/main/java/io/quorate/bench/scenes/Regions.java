@@ -250,7 +250,8 @@ public final class Regions {
                   setting.pair.forEach(group -> transaction.in(group).put(KEY, "both"));
                   return true;
                 }),
-            () -> Thread.sleep(FAR.multipliedBy(3))); // until the groups have released the keys
+            // waits until the groups have released the transaction's locks on the keys
+            () -> Thread.sleep(FAR.multipliedBy(3)));
       }
     }
   }

@@ -12,7 +12,8 @@ import java.util.Locale;
 /// `writingPlainly()`. The two kinds of puts alternate every quarter of a second, because the speed
 /// of the machine varies more than their rates differ.
 public final class SessionCost {
-  /// The numbers of calls in flight. The larger one needs more than one session.
+  /// The numbers of calls in flight that are measured. With the larger number, the client needs
+  /// more than one session.
   private static final List<Integer> THREADS = List.of(64, 256);
 
   private static final String VALUE = "v".repeat(256);

@@ -95,7 +95,8 @@ public final class SmallRequests {
     return contender.status(contender.awaitLeader()).getRaftTerm() - term;
   }
 
-  /// Measures three rows of [#load], after a warm-up of only their requests.
+  /// Runs three of the measurements of [#load], after a warm-up that uses only their kinds of
+  /// requests.
   public void small() throws Exception {
     int leader = contender.awaitLeader();
     ManyKeys.putRandom(contender.channel(leader), 64, sizes.manyKeysWarmUp / 2);

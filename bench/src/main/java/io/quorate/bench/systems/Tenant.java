@@ -59,7 +59,7 @@ import java.util.function.Consumer;
 /// An application with a connection of its own. In Quorate it owns a group, and in a shared etcd a
 /// prefix. It uses the keys below its name in both.
 public final class Tenant implements AutoCloseable {
-  /// The number of objects that [#fill] puts. The next constant is their value.
+  /// The number of objects that [#fill] puts. The next constant is the value that each of them has.
   public static final int OBJECTS = 1_000;
 
   public static final ByteString OBJECT = random(3_000);

@@ -147,7 +147,8 @@ public final class ZooKeeper implements Ensemble {
             List.of(file.toString()));
   }
 
-  /// Writes a key for this time, with many requests in flight.
+  /// Warms up the servers by writing one znode repeatedly for the given time, with many requests in
+  /// flight.
   public void warmUp(int seconds) throws Exception {
     try (var client = StoreClient.connect(Contender.Product.ZOOKEEPER, address(awaitLeader()))) {
       var value = new byte[WARM_UP_BYTES];

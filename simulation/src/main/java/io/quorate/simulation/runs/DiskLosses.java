@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// Decides whether the simulated operator may destroy a node's disk. It may do so only if every era
-/// keeps a quorum without that node.
+/// (a configuration of a group's members) keeps a quorum without that node.
 ///
 /// A leader may propose an era just after the last answer of a node that is lost. So each era that
 /// a leader may still propose must keep its quorum too. In the worst such era, all lost members

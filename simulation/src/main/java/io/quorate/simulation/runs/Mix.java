@@ -56,9 +56,9 @@ final class Mix {
   /// The number of spare hosts, in addition to the hosts that found the cluster.
   final int spares;
 
-  /// The number of founders that faults may destroy for good. In a run with changes of members it
-  /// is 0: only the operator loses disks there, because only it knows which ones the cluster can
-  /// spare.
+  /// The number of founding nodes whose data the faults may destroy permanently. It is 0 in a run
+  /// with changes of members. There only the simulated operator destroys disks, because only it
+  /// knows which ones the cluster can spare.
   final int mayLose;
 
   final Operator.Habits habits;

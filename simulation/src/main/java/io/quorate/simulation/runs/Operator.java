@@ -40,8 +40,8 @@ final class Operator {
   /// The time without faults within which all of the operator's changes must finish.
   private static final long REPAIR = 60 * SECOND;
 
-  /// In a run with placement, the operator removes no member from a cluster of at most this size,
-  /// so that replicas can still move.
+  /// In a run with placement, the operator removes a member only if the cluster has more nodes than
+  /// this, so that replicas still have somewhere to move.
   private static final int FEWEST_FOR_PLACEMENT = 4;
 
   /// What the operator of one run may do.
@@ -88,14 +88,16 @@ final class Operator {
   /// The latest list of members and changes that any node has returned. It may be stale.
   private ChangesResponse seen = ChangesResponse.getDefaultInstance();
 
-  /// A node that was started with the flags of a founder, and so knows only the founders.
+  /// The host whose empty node was started with the flags of a founding member, and therefore knows
+  /// only the other founding members; null if there is none.
   private @Nullable Site asFounder;
 
   private boolean areFoundersUntouched = true;
   private int openCalls;
   private @Nullable GroupUpload upload;
 
-  /// Whether the changes have finished once. From then on, removed nodes stay off.
+  /// Whether all of the operator's changes have been seen to finish. From then on, removed nodes
+  /// stay switched off.
   private boolean isOver;
 
   Operator(SimulatedCluster cluster, Draw draw, Habits habits) {
@@ -160,8 +162,9 @@ final class Operator {
     cluster.sites(Use.RETIRED).forEach(site -> site.host.switchOff());
   }
 
-  /// Gives a random command, unless the changes are over. The last command can be due up to one gap
-  /// after the fault phase, when they may already have finished.
+  /// Gives a random command, unless the operator's changes have already finished. That can happen
+  /// because the last command may be due up to one command interval after the end of the fault
+  /// phase.
   private void giveCommand() {
     if (!isOver) {
       draw.pick(commands).run();
@@ -411,7 +414,8 @@ final class Operator {
     whenOver("group deleted", calls.delete(anyMember(), TEMPORARY, draw.chance(0.3)), () -> {});
   }
 
-  /// Reads the restored group, and restores it again. Some restores are killed before they finish.
+  /// Checks by a read that the previously restored group is complete, and then restores it again.
+  /// Some restores are killed before they finish.
   private void restoreGroup() {
     boolean mustExist = upload != null && upload.isRestored();
     var read = calls.readAll(anyMember(), RESTORED);

@@ -10,7 +10,7 @@ import java.util.function.IntPredicate;
 
 /// The parameters of a run. The seed draws all the rest.
 ///
-/// @param protocol the protocol with which the group in focus begins
+/// @param protocol the initial protocol of the group whose leader the faults target
 /// @param nodes the number of founders, or 0 to let the seed draw it (usually 3)
 /// @param faults duration of the fault phase in nanoseconds
 /// @param kept numbers of the drawn faults that are applied

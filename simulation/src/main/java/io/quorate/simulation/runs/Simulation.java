@@ -275,14 +275,14 @@ public final class Simulation {
       world.runUntil(() -> world.leaderOf(number) != null, STEP, REPAIR);
     }
     checkLeaders("four election timeouts after the faults");
-    world.keepLeaders(); // also on nodes that have only now started
+    world.keepLeaders(); // repeated for the nodes that have started only now
     world.runUntil(() -> cluster.isCaughtUp() && cluster.isFit(), STEP, REPAIR);
   }
 
   private void finish() {
     var terms = cluster.checker.highestTerms();
     workloads.forEach(Workload::finish);
-    awaitChanges(); // a late command of the operator may have taken effect
+    awaitChanges(); // waits again, because a late command of the operator may have taken effect
     checkTermsStay(terms);
     checkLeaders("at the end");
     cluster.checkEqual();

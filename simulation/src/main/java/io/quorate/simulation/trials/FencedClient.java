@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /// A client that takes fencing tokens from a group that is restored or recovered. It checks
-/// invariant N10: no token repeats, the tokens of a later history are higher, and a watch that
-/// resumes after a lost token ends as compacted.
+/// invariant N10: no token repeats, and tokens issued after a restore or recovery are higher than
+/// those issued before. A watch that resumes from a revision that the restore has lost must be
+/// cancelled as compacted.
 final class FencedClient {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -27,7 +28,8 @@ final class FencedClient {
 
   private final String group;
 
-  /// The history that has given out each token. A later history has a higher number.
+  /// For each fencing token, the incarnation of the group that issued it. Each restore or recovery
+  /// starts an incarnation with a higher number.
   private final TreeMap<Long, Long> tokens = new TreeMap<>();
 
   FencedClient(String group) {

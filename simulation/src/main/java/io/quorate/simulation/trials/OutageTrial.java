@@ -70,13 +70,14 @@ public final class OutageTrial {
     long end = world.timeline().now() + NOTICE_NANOS + CALL_NANOS;
     strike(victim, outage);
     for (long time = 0; time < NOTICE_NANOS; time += SECOND / 4) {
-      var value = "x".repeat(2_000); // a hung storage is noticed only when the memtables are full
+      // the values are large, because a hung storage is noticed only when the memtables are full
+      var value = "x".repeat(2_000);
       groups.forEach(group -> cluster.calls.put(draw.pick(others), group, "trial", value));
       world.run(SECOND / 4);
     }
     probe(victim, outage);
-    // A node with a full disk may keep its watches open, because it follows `default` for longer,
-    // and forwards the watches of other groups.
+    // A node with a full disk may keep its watches open, because its replica of `default` keeps
+    // working for longer than its other replicas, and it forwards the watches of the other groups.
     check(
         outage == Outage.DISK_FULL || watches.stream().allMatch(each -> each.end() != null),
         "F1",

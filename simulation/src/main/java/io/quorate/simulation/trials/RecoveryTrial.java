@@ -45,7 +45,7 @@ public final class RecoveryTrial {
     if (ofDefault.voters().size() < 5 || ofDefault.options().deciding() != 0) {
       return;
     }
-    world.run(4 * SECOND); // until the faults of an earlier trial are over
+    world.run(4 * SECOND); // waits until the faults of an earlier trial are over
     cluster.checker.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
     cluster.calls.await(
         cluster.calls.create(cluster.serving(), GROUP, draw.pick(Protocols.names()), 3));
@@ -58,7 +58,8 @@ public final class RecoveryTrial {
     var survivor = voters.remove(draw.below(voters.size()));
     var client = new FencedClient(GROUP);
     long kept = client.take(cluster, 0, survivor);
-    world.run(SECOND / 2); // until the survivor has applied the token's put
+    // waits until the surviving voter has applied the put that issued the token
+    world.run(SECOND / 2);
     var cuts = cut(List.of(survivor), voters);
     voters.forEach(site -> client.ask(cluster, 0, site));
     world.run(SECOND / 10);

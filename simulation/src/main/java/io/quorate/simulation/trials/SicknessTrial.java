@@ -15,9 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// Checks that a sick node soon loses its leaderships (G1), and that no term changes once the
-/// healthy nodes have spread the groups (G2). The invariants need one lasting fault and no other,
-/// so the trial has a cluster of its own.
+/// Checks that a sick node (one that is slow or badly connected, but not dead) soon loses its
+/// leaderships (G1), and that no term changes once the healthy nodes have spread the groups (G2).
+/// The invariants need one lasting fault and no other, so the trial has a cluster of its own.
 public final class SicknessTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -29,8 +29,8 @@ public final class SicknessTrial {
   /// themselves.
   private static final long SPREAD_NANOS = 15 * SECOND;
 
-  /// The time for which the trial watches that no term changes. It is longer than the first pause
-  /// after which a node that has recovered gets leaderships back.
+  /// How long the trial observes the cluster to check that no term changes. This is longer than the
+  /// first waiting period after which a recovered node would get leaderships back.
   private static final long REST_NANOS = 70 * SECOND;
 
   private static final long HEALTHY_PUT_NANOS = 25 * MILLISECOND;
@@ -78,8 +78,8 @@ public final class SicknessTrial {
   private final String setting;
   private final Sickness sickness;
 
-  /// The time before the sickness begins. It varies, so that the sickness meets the pings and
-  /// timers in any phase.
+  /// The time before the node becomes sick. It varies with the seed, so that the fault can begin at
+  /// any point in the cycles of the pings and timers.
   private final long onsetNanos;
 
   public SicknessTrial(long seed, int nodes, Protocol protocol, Sickness sickness) {

@@ -27,7 +27,8 @@ public final class StalledReader implements StreamRpc.Responses {
     this.readResponses = readResponses;
   }
 
-  /// Watches all keys of a group.
+  /// Opens a watch on all keys of a group, whose client stops reading after `readResponses`
+  /// responses.
   public static StalledReader ofWatch(
       SimulatedCluster cluster, Site at, String group, int readResponses) {
     var zero = ByteString.copyFrom(new byte[1]);

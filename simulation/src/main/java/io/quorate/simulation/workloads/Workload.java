@@ -7,7 +7,7 @@ public interface Workload {
   ///
   /// @param answered number of calls with a known result
   /// @param unknown number of writes with unknown outcome
-  /// @param searched number of linearizable keys
+  /// @param searched number of keys whose history the search has shown to be linearizable
   /// @param undecided number of keys for which the search was given up
   record Counts(int answered, int unknown, int searched, int undecided) {
     public static final Counts NONE = new Counts(0, 0, 0, 0);

@@ -6,8 +6,9 @@ import io.quorate.consensus.Status;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Remembers the backlogs of links that a protocol machine has read. A leader may extend its wait
-/// for a peer by that backlog, so the invariants must not count that time as silence of the peer.
+/// Remembers the backlog of each link, which is how long data wait on it, as a protocol machine has
+/// last read it. A leader may extend its wait for a peer by that backlog, so the invariant checks
+/// must not count that time as silence of the peer.
 final class GrantedBacklogs implements Links {
   private record Grant(long nanos, long at) {}
 

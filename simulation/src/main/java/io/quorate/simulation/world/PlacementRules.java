@@ -28,7 +28,7 @@ final class PlacementRules {
   private final Map<Long, NodeState> nodes = new TreeMap<>();
   private final List<String> flaws = new ArrayList<>();
 
-  /// The nodes that may get a vote.
+  /// The nodes that may become voters, because they are neither learners nor drained.
   private final Set<Long> eligible;
 
   /// Creates the check for one cluster.

@@ -315,8 +315,9 @@ public final class SimulatedCluster {
     return "";
   }
 
-  /// Whether a list shows no change, and each group has given each node its listed role. With
-  /// placement, [PlacementRules] checks the roles.
+  /// Whether the cluster's list of members shows no change under way, and each node has its listed
+  /// role (voter or learner) in every group. With placement, [PlacementRules] checks the roles
+  /// instead.
   private boolean isSettled(ChangesResponse changes, Set<Long> members) {
     var listed = new TreeSet<Long>();
     var voters = new TreeSet<Long>();
@@ -365,7 +366,8 @@ public final class SimulatedCluster {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Whether each member has exactly its groups, and all have applied the same entries of each.
+  /// Whether each member has replicas of exactly the groups that it should have, and all replicas
+  /// of each group have applied the same entries.
   public boolean isCaughtUp() {
     if (!isPlacing) {
       return world.areCaughtUp(members());

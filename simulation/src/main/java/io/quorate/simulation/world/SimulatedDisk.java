@@ -54,7 +54,8 @@ public final class SimulatedDisk implements Disk {
       return 0;
     }
 
-    /// Returns whether the next flush blocks the caller, provided that the caller allows that.
+    /// Returns whether the next flush completes within the call and so blocks the caller, instead
+    /// of running in the background. This applies only if the caller allows a blocking flush.
     boolean flushesWithinCall();
 
     /// Runs a callback after the duration of a flush, unless the node has ended.
@@ -113,8 +114,8 @@ public final class SimulatedDisk implements Disk {
       forget();
     }
 
-    /// Forgets the unforced writes of earlier runs, so that the next crash that loses data loses
-    /// them.
+    /// Forgets the writes that earlier processes of the node never forced. They can then no longer
+    /// become durable, and the next crash that loses data loses them.
     void forget() {
       unforcedByOthers.clear();
       forcedSince.clear();

@@ -65,8 +65,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private int readingsUntilPause = NEVER;
   private long plannedPause;
 
-  /// The time at which the node was paused within the current turn of its loop. For the rest of
-  /// that turn, its protocol machines still act as of that time.
+  /// The time at which the node was paused in the middle of the current iteration of its loop. For
+  /// the rest of that iteration, its protocol machines act as if it were still that time.
   private long turnPausedAt = Long.MAX_VALUE;
 
   private long stallUntil;
@@ -321,7 +321,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     plan(trueTime(), action);
   }
 
-  /// Runs an action at the next crash of the node.
+  /// Registers an action that runs when the node crashes next.
   public void whenCrashed(Runnable action) {
     crashListeners.add(action);
   }
@@ -444,7 +444,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
             });
   }
 
-  /// Runs a task on the node's loop when it is free, and schedules a turn.
+  /// Runs a task on the node's loop as soon as the loop is free, and then schedules an iteration of
+  /// the loop.
   public void onLoop(Runnable action) {
     int then = life;
     if (busyUntil > world.timeline().now()) {

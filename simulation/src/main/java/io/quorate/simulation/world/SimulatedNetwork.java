@@ -114,7 +114,7 @@ public final class SimulatedNetwork {
     /// What the sender's kernel says about acknowledgements.
     final Overridable<Acknowledgements> acknowledgements = new Overridable<>(Acknowledgements.TRUE);
 
-    /// The error in the round trip that the sender measures.
+    /// The amount by which the sender overestimates the link's round-trip time.
     final Overridable<Long> overestimate = new Overridable<>(0L);
 
     /// When the link was cut.
@@ -179,8 +179,8 @@ public final class SimulatedNetwork {
   /// The upper limit on the round-trip times that the nodes measure.
   private long measuredAtMost = Long.MAX_VALUE;
 
-  /// Whether the nodes see the lag of their links. The next field says whether they see missing
-  /// acknowledgements.
+  /// Whether the nodes can measure the lag of their links. The next field says whether they can
+  /// detect that sent data remain unacknowledged.
   private boolean showsLags = true;
 
   private boolean showsSilence = true;
@@ -223,7 +223,8 @@ public final class SimulatedNetwork {
     closed.add(url);
   }
 
-  /// A node has started: it connects to its peers, and they reconnect at their next attempt.
+  /// Called when a node has started. It connects to its peers at once, and they reconnect to it at
+  /// their next attempt.
   void onStart(Host host) {
     hosts.put(host.id(), host);
     started.add(host.id());
@@ -235,7 +236,7 @@ public final class SimulatedNetwork {
     }
   }
 
-  /// A node has crashed: its links break in both directions.
+  /// Called when a node has crashed. Its links break in both directions.
   void onCrash(Host host) {
     started.remove(host.id());
     crashes.merge(host.id(), 1, Integer::sum);
@@ -257,7 +258,7 @@ public final class SimulatedNetwork {
     return crashes.getOrDefault(host.id(), 0);
   }
 
-  /// The link that a machine keeps to a node; null if there is none.
+  /// Returns the link from a host to the node with the given id, or null if there is none.
   private @Nullable Link linkTo(Host from, long node) {
     for (var toOne : links.getOrDefault(from.id(), Collections.emptyMap()).values()) {
       for (var link : toOne) {
@@ -353,7 +354,8 @@ public final class SimulatedNetwork {
     return linkState(from, to).acknowledgements.begin(how);
   }
 
-  /// How long a frame that leaves now waits for lost packets, including its own.
+  /// Returns how long a frame that is sent now is delayed by the retransmission of lost packets,
+  /// which may be those of earlier frames or its own.
   private long stall(LinkState state) {
     long now = timeline.now();
     if (now >= state.stalledUntil) {
@@ -419,7 +421,8 @@ public final class SimulatedNetwork {
     showsLags = isShown;
   }
 
-  /// Lets no node see acknowledgements, so that only timeouts notice a silent host.
+  /// Hides from all nodes whether their sent data were acknowledged, so that they can detect a
+  /// silent host only by timeouts.
   public void hideSilence() {
     showsSilence = false;
   }
@@ -526,7 +529,8 @@ public final class SimulatedNetwork {
       this.host = host;
     }
 
-    /// Connects only to the machine at the first of the URLs that the network knows.
+    /// Connects to a node. Only one host is tried: the one at the first of the given URLs that the
+    /// simulated network knows.
     @Override
     public void connect(long node, List<String> urls) {
       var to = urls.stream().map(byUrl::get).filter(Objects::nonNull).findFirst().orElse(null);
@@ -657,7 +661,7 @@ public final class SimulatedNetwork {
     return link.up && !isCut(link.from.id(), link.to.id()) && !isCut(link.to.id(), link.from.id());
   }
 
-  /// The path of a link's pings. It is valid until the sending node crashes.
+  /// The view of a link that [SimulatedPings] uses. It is valid until the sending node crashes.
   private final class PingPath implements SimulatedPings.Path {
     private final Link link;
     private final int life;

@@ -8,7 +8,7 @@ import io.quorate.node.distance.LinkLag;
 final class SimulatedPings {
   /// The link as its pings see it. Times are in nanoseconds.
   interface Path {
-    /// Whether a node still keeps the link.
+    /// Whether the link is still in use, which it is until its sending node crashes.
     boolean isKept();
 
     /// Whether the link carries data in both directions.

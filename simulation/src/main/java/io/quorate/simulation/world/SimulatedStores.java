@@ -58,8 +58,8 @@ public final class SimulatedStores {
 
   private static final int MAX_LEARNERS = 2;
 
-  /// The settings of ZooKeeper trees. Their sweeps are frequent, so that the sweeps overlap with
-  /// the writes of clients.
+  /// The settings of ZooKeeper trees. The sweeps that delete emptied container znodes are frequent,
+  /// so that they overlap with the writes of clients.
   private static final TreeService.Settings TREES =
       new TreeService.Settings(40_000, "", 700_000_000, TreeRead.USUAL_CLIENT_BYTES);
 

@@ -110,7 +110,8 @@ public final class World {
   /// How long leaders are kept in place, in nanoseconds. It is longer than the rest of a run.
   private static final long KEEP_LEADERS = 600_000_000_000L;
 
-  /// The rate limit of a catch-up, which stretches a snapshot transfer over several turns.
+  /// The rate limit of a catch-up, which spreads a snapshot transfer over several iterations of the
+  /// node loop.
   private static final long CATCH_UP_BYTES_PER_SECOND = 256 << 20;
 
   private final Timeline timeline = new Timeline();
@@ -220,7 +221,8 @@ public final class World {
     focus = group;
   }
 
-  /// A node's replica of the group in focus; null if it is not open.
+  /// Returns a node's replica of the group whose leader the faults target, or null if that replica
+  /// is not open.
   public @Nullable Group<Outcome> groupOf(Node<Outcome> node) {
     return replicaOf(node, focus);
   }
@@ -235,7 +237,7 @@ public final class World {
     return new ObservedProtocol(Protocols.named(name), host.observerFor(checker.ofGroup(group)));
   }
 
-  /// Lets the onlooker of the trace see the steps of a protocol.
+  /// Wraps a protocol so that the trace's onlooker, if there is one, is told of each protocol step.
   private Protocol shown(SimulatedHost host, int group, Protocol protocol) {
     if (!trace.hasOnlooker()) {
       return protocol;
@@ -479,7 +481,8 @@ public final class World {
     return group != null && group.replica().hasBegun();
   }
 
-  /// The host that leads the group in focus, or null if there is none or more than one.
+  /// The host that leads the group that the faults target, or null if that group has no leader or
+  /// more than one.
   public @Nullable SimulatedHost leader() {
     return leaderOf(focus);
   }

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The watches of one session as its client knows them, and the events that it must get (ZK3).
-/// Positions are indexes in the list of all events.
+/// Tracks the watches of one ZooKeeper session as its client knows them, and checks that the client
+/// gets the events that they must fire (ZK3). A position is an index in the list of all events of
+/// the tree.
 final class ExpectedEvents {
   /// The kinds of watches, in the order in which a `setWatches` request lists them.
   enum Kind {

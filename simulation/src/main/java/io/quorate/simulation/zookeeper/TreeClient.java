@@ -47,8 +47,9 @@ public final class TreeClient {
     private final Deque<Pending> pending = new ArrayDeque<>();
     private final int number = ++links;
 
-    /// Whether the connection may be forwarded to another node. The age of a forwarded reply is
-    /// unknown, so the client does not count as relying on its session.
+    /// Whether the node may forward this connection to another node. The age of a forwarded reply
+    /// is unknown, so the checks do not take such a reply as evidence for the client that its
+    /// session is alive.
     private boolean mayBeForwarded;
 
     private boolean isConnected;

@@ -117,7 +117,8 @@ public final class TreeHistory {
           if (packet.operation() instanceof Operation.Write) {
             tree = onWrite(tree, writes, packet.xid(), writes.hasSpace() && !isFull);
           } else {
-            coverage.record("read between writes of a tree"); // the client checks the read's reply
+            // a read needs no check here, because the client checks its reply
+            coverage.record("read between writes of a tree");
           }
         }
       }

@@ -73,7 +73,9 @@ public final class TreeWorkload implements Workload {
         until,
         () -> draw.delay(faultGap),
         () -> {
-          if (timeline.now() < until) { // the last repetition comes after the end of the faults
+          if (timeline.now() < until) {
+            // the timeline runs a repeated event once more after the fault phase, when no fault may
+            // be injected
             strike(draw.pick(clients));
           }
         });
@@ -144,8 +146,8 @@ public final class TreeWorkload implements Workload {
         client.disconnect();
       }
       case 9, 10 -> {
-        // This fault delays a request to reconnect so that it arrives after the client's next one.
-        // The end of the delayed connection arrives even later.
+        // This fault delays one reconnect request so that it reaches the cluster after the client's
+        // next reconnect request. The close of the delayed connection arrives later still.
         long delay = draw.below(500 * MILLISECOND);
         client.reconnect(delay);
         act(client);

@@ -75,7 +75,7 @@ final class Cluster implements AutoCloseable {
         "%s replicas should answer \"%s\" with %s".formatted(count, request, answer));
   }
 
-  /// Returns the commands per second at the leader.
+  /// Runs a load in the leader's process, and returns the commands per second.
   double rate(int inFlight, Duration length) throws IOException, InterruptedException {
     var leader = await(1, "leads", true).getFirst();
     var result = ask(leader, "load %s %s".formatted(inFlight, length)).split(" ", 2);

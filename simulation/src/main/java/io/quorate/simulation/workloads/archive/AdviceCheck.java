@@ -34,8 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Writes to a group that is deleted and created again under the same name. It then checks that
-/// each id which `backup changes` advises gives the state just before that change.
+/// Writes to a group that is deleted and created again under the same name. For each change,
+/// `quorate backup changes` prints the id of a moment to restore. This class checks that restoring
+/// that id gives the state just before the change.
 final class AdviceCheck {
   private static final String GROUP = "reused";
   private static final int CHECKED_CHANGES = 12;
@@ -125,7 +126,7 @@ final class AdviceCheck {
     try {
       Changes.find(backup.ports(), backup.catalog(), query, changes::add);
     } catch (ArchiveException e) {
-      return; // The retention has left no moment at which the group existed.
+      return; // The retention policy has deleted all restore points at which the group existed.
     }
     if (changes.stream().map(each -> each.groupBefore().group()).distinct().count() > 1) {
       world.coverage().record("archived groups share a name");

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A continuous backup that is killed at times, whose disk fills and loses files, and whose clock
-/// steps. At the end, random marks are restored, and compared with the states that the replicas
-/// had.
+/// steps. At the end, random restore points are restored, and compared with the states that the
+/// replicas had.
 public final class ArchiveWorkload implements Workload {
   private static final long SECOND = 1_000_000_000;
   private static final long HOUR_MILLIS = 3_600_000;
@@ -183,7 +183,7 @@ public final class ArchiveWorkload implements Workload {
     advice.check(backup);
   }
 
-  /// Restores one mark, and checks the state of each group.
+  /// Restores one restore point, and checks the state of each group.
   ///
   /// @param complete the time up to which each group must have its entries
   private void checkMark(MomentId id, long complete) throws IOException {

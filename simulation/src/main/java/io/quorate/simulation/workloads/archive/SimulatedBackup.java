@@ -188,7 +188,7 @@ public final class SimulatedBackup {
     return Catalog.read(Archives.current(all).orElseGet(all::getFirst));
   }
 
-  /// Returns the marks that can be restored, in order, each with its time.
+  /// Returns the archive's restore points in order, each with its time.
   public Map<MomentId, Long> marks() throws IOException, DamagedFileException {
     Map<MomentId, Long> times = new LinkedHashMap<>();
     long reached = 0;

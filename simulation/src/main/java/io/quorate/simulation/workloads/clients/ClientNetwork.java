@@ -67,8 +67,8 @@ public final class ClientNetwork implements Transport {
   private final Consumer<Runnable> onClient;
   private final Set<Socket> sockets = new LinkedHashSet<>();
 
-  /// The time until which each silent link holds requests back, by the id of its host. The next
-  /// field is the same for responses.
+  /// For each host, by its id, the time until which requests to it are held back because its link
+  /// is silent. The next field holds the same for responses.
   private final Map<Long, Long> requestsHeld = new TreeMap<>();
 
   private final Map<Long, Long> responsesHeld = new TreeMap<>();
@@ -137,7 +137,8 @@ public final class ClientNetwork implements Transport {
     }
   }
 
-  /// Whether a request is under way, or has had less than a second to take effect.
+  /// Whether a request of this client is still on its way, or arrived less than a second ago and so
+  /// may still take effect.
   public boolean hasLateRequest() {
     return now() < lastArrival + Loop.SECOND;
   }

@@ -138,8 +138,8 @@ public final class SimulatedClient implements Loop {
     openCalls++;
     call.whenEnded(() -> openCalls--);
     if (nanos < FOREVER) {
-      // The check waits in two steps, so that a client whose deadline has passed during a pause can
-      // first end the call.
+      // The check is scheduled with a second, short delay. If the deadline has passed while the
+      // client was paused, the client can then end the call before the check runs.
       later(
           nanos,
           () ->

@@ -196,7 +196,8 @@ public final class ClientProgram {
             why -> {});
   }
 
-  /// Watches the keys of other clients, and reads the events slowly at times.
+  /// Watches the keys that the other simulated clients write, and sometimes reads the events
+  /// slowly.
   void watch(WatchHistory history) {
     watch(
         history.watch(

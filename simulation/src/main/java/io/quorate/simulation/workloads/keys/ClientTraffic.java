@@ -45,8 +45,8 @@ final class ClientTraffic implements ClientNetwork.Tap {
     return (double) (timeline.now() - last.sent) / last.ttl;
   }
 
-  /// The revision of the response that the client has handled last, among those that show a place
-  /// in a queue.
+  /// Returns the revision of the last response that the client has handled, counting only the kinds
+  /// of responses that can show its place in a lock's queue.
   long lastRevision() {
     return lastRevision;
   }

@@ -155,7 +155,9 @@ final class ClientTrial {
           @Override
           public void onEnd(CallError why, long oldest) {
             if (oldest > 0) {
-              watch(client); // the watch has lagged behind an automatic compaction
+              // the watch is opened again, because an automatic compaction has removed events that
+              // it had not received
+              watch(client);
               return;
             }
             throw new ViolationException("K6", "a watch ends: " + why);

@@ -28,13 +28,13 @@ public final class KeyWorkload implements Workload {
   /// The typical interval between lease requests. It gives a few renewals within each TTL.
   private static final long LEASE_GAP = 100 * MILLISECOND;
 
-  /// Interval of requests of sessions.
+  /// The typical interval between two requests of the clients that use sessions.
   private static final long SESSION_GAP = 40 * MILLISECOND;
 
-  /// Interval of calls of the Java client.
+  /// The typical interval between two calls of the programs that use the Java client.
   private static final long PROGRAM_GAP = 40 * MILLISECOND;
 
-  /// Interval of alarm requests.
+  /// The typical interval between two requests that concern alarms.
   private static final long ALARM_GAP = 400 * MILLISECOND;
 
   /// Duration of the final client phase on the healed cluster.
@@ -197,7 +197,7 @@ public final class KeyWorkload implements Workload {
     if (alarmClients == null) {
       return;
     }
-    awaitAnswers(); // so that no late request fills the storage again
+    awaitAnswers(); // waits for open calls first, so that no late request fills the storage again
     var host = cluster.serving().host;
     alarmClients.endAll(host);
     world.run(SECOND);

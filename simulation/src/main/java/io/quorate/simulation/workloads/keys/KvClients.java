@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class KvClients {
   private static final long MILLISECOND = 1_000_000;
 
-  /// Longer than any request timeout of a node.
+  /// How long a client waits for an answer. This is longer than any request timeout of a node.
   private static final long PATIENCE = 20_000 * MILLISECOND;
 
   private static final int ATTEMPTS = 4;
@@ -69,7 +69,7 @@ public final class KvClients {
     world.timeline().repeat(from, until, () -> draw.delay(gap), this::act);
   }
 
-  /// Keys that are never written in one transaction with others.
+  /// Returns the keys that are never written in the same transaction as another key.
   List<String> singleKeys() {
     return requests.singleKeys();
   }
@@ -137,7 +137,7 @@ public final class KvClients {
     }
   }
 
-  /// Reads a key and changes it if it is unchanged.
+  /// Reads a key, and then writes it on the condition that nobody has changed it since the read.
   private void swap(String key) {
     askOnce(anyHost(), () -> requests.get(key), found -> ask(() -> requests.swap(key, found)));
   }

@@ -44,7 +44,8 @@ public final class KvRequests {
     for (int i = 0; i < keys; i++) {
       shared.add("k" + i);
     }
-    // This probability limits the number of calls per key, which the linearizability search needs.
+    // The probability is chosen to limit the number of calls per key, because the linearizability
+    // search can only handle short histories.
     this.often = Math.min(0.5, 1_000 / calls);
     keys = 1 + draw.below(2);
     for (int i = 0; i < keys; i++) {

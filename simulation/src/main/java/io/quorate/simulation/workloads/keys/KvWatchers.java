@@ -32,7 +32,8 @@ final class KvWatchers {
   private static final long MILLISECOND = 1_000_000;
   private static final String ALL = "\0";
 
-  /// The bytes of a forwarded stream that may be on their way to a client that does not read.
+  /// The maximum number of bytes that a forwarded watch stream may have in flight to a client that
+  /// has stopped reading.
   private static final long FORWARDED_WINDOW = 256 << 10;
 
   private final World world;
@@ -147,7 +148,9 @@ final class KvWatchers {
       } else if (response.getCreated()) {
         seen = history.watch(Filter.EVERYTHING, response.getHeader().getRevision() + 1);
       } else if (seen != null && response.getCanceled()) {
-        over = true; // a snapshot skipped events; the node gets a new observer
+        // the node has skipped events by installing a snapshot, so this watch ends and the node
+        // gets a new one
+        over = true;
         observed.remove(host.id());
       } else if (seen != null) {
         seen.onEvents(shown(response.getEventsList()), response.getHeader().getRevision());

@@ -40,7 +40,8 @@ final class LeaseClients {
     final long id;
     final long ttlSeconds;
 
-    /// The clocks of all hosts when the last answered request was sent.
+    /// The reading of each host's clock at the moment when the last answered request for the lease
+    /// was sent.
     Map<Long, Long> since;
 
     /// The true time at which the last answered request for the lease was sent.

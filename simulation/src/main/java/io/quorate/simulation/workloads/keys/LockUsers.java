@@ -60,7 +60,8 @@ final class LockUsers {
   private final LockHistory history = new LockHistory();
   private final List<User> users = new ArrayList<>();
 
-  /// The two targets that this run uses. There are only two, so that the threads compete.
+  /// The two locks, elections or semaphores that this run uses. There are only two, so that the
+  /// threads compete.
   private final List<Target> targets;
 
   private int begun;

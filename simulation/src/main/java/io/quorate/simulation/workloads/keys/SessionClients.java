@@ -35,7 +35,7 @@ import java.util.TreeSet;
 /// writes long after they were answered. Their leases are not renewed, so sessions end all the
 /// time.
 final class SessionClients {
-  /// Sessions in use at the same time.
+  /// The number of sessions that are in use at the same time.
   private static final int SESSIONS = 3;
 
   private static final int OPEN_WRITES = 4;

@@ -71,7 +71,7 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
     this.version = version;
     this.client = SimulatedClient.of(world, cluster.root, draw.split());
     this.thread = new SimulatedThread(client, draw.split());
-    client.suspend(draw.below(3 * SECOND)); // so that the programs' clocks differ
+    client.suspend(draw.below(3 * SECOND)); // a random suspension makes the programs' clocks differ
     var settings =
         new Copy.Settings(
             "",

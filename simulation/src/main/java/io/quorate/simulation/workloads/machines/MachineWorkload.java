@@ -151,7 +151,7 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
   @Override
   public void finish() {
     await("its calls", () -> programs.stream().allMatch(MachineProgram::isIdle));
-    world.run(5 * SECOND); // until the programs' own faults have ended
+    world.run(5 * SECOND); // waits until the faults that were injected into the programs have ended
     await("a copy that has lived through the faults", this::survivorsCaughtUp);
     programs.forEach(MachineProgram::close);
     await(
@@ -168,8 +168,9 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
       lastFailure = null;
       programs.forEach(this::use);
       await("answers", () -> programs.stream().allMatch(MachineProgram::isIdle));
-      // A call may still fail as applied, because a copy that lags may load a snapshot that
-      // includes its own command, and so miss the answer.
+      // A call may still fail with an error that says that its command was applied. A lagging copy
+      // may load a snapshot that already includes its own command, and so never computes the
+      // answer.
       check(
           lastFailure == null || lastFailure.effect() == CallError.Effect.APPLIED,
           "Y4",

@@ -80,7 +80,7 @@ final class TransactionAttempt {
         group, delete.getKey(), RequestOp.newBuilder().setRequestDeleteRange(delete).build());
   }
 
-  /// Sets a check that holds only if the attempt is committed.
+  /// Registers a check that runs only if this attempt commits.
   Done whenCommitted(Runnable check) {
     whenCommitted = check;
     return Done.DONE;

@@ -71,9 +71,10 @@ final class TransactionInterference implements ClientNetwork.Tap {
     }
   }
 
-  /// Hides a missing session from a client whose commit was copied, by reporting a broken
-  /// connection. The client would conclude that its only attempt had no effect, although the copy
-  /// may have taken effect. After a broken connection, it allows for an earlier attempt.
+  /// Replaces the error "session not found" by a broken connection, if this class has sent a
+  /// duplicate of the client's commit. From the original error, the client would conclude that its
+  /// only attempt had no effect, although the duplicate may have taken effect. After a broken
+  /// connection, the client assumes that an attempt may have taken effect.
   @Override
   public Status onClose(Rpc.Metadata metadata, Status status) {
     boolean wasCopied = copied.remove(metadata.sequence());

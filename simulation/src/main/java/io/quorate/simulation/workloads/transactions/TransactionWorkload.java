@@ -29,8 +29,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/// Programs that run a [TransactionBodies] on the real core of the client, while their connections
-/// fail. They also read without transactions, and an operator saves backups.
+/// A workload of programs that run the transactions of [TransactionBodies] on the real core of the
+/// Java client, while their connections fail. The programs also read outside transactions, and an
+/// operator saves backups.
 public final class TransactionWorkload implements Workload {
   /// The time without faults after which no transaction may have left a lock or a decision record
   /// behind.

@@ -26,9 +26,9 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A user who has a home group, and calls like an unmodified etcd client. Sometimes the user names
-/// a group that belongs to others. The class checks that each answer comes from the user's own
-/// group (U5).
+/// Simulates a user who owns a group, and calls like an unmodified etcd client, whose calls go to
+/// that group by default. Sometimes the user names a group that belongs to others. The class checks
+/// that each answer comes from the user's own group (U5).
 final class OwnerSubject {
   static final ByteString KEY = ByteString.copyFromUtf8("owned/key");
 
@@ -48,7 +48,8 @@ final class OwnerSubject {
 
   /// Creates the client of one user.
   ///
-  /// @param name the name of the home's owner, even if the subject is another user of that tenant
+  /// @param name the name of the group's owner, even if this client logs in as another user of the
+  ///   same tenant
   OwnerSubject(
       String name,
       Credentials credentials,
@@ -64,7 +65,7 @@ final class OwnerSubject {
     this.draw = draw;
   }
 
-  /// The name of a group that a user gets as its home.
+  /// Returns the name of a group that the user is given to own.
   static String homeOf(String user, int number) {
     return user + "-" + number;
   }
@@ -161,8 +162,8 @@ final class OwnerSubject {
         });
   }
 
-  /// Checks that the answer comes from one of the subject's own groups. A deleted group passes,
-  /// because its name is no longer known.
+  /// Checks that an answer comes from one of the groups that this user has been given. An answer
+  /// from a deleted group passes the check, because that group's name is no longer known.
   private void checkOrigin(ResponseHeader header) {
     int number = header.getGroup() == 0 ? Node.DEFAULT_GROUP : header.getGroup();
     for (var store : cluster.stores(GroupEntry.DEFAULT)) {

@@ -17,8 +17,8 @@ import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.Map;
 
-/// A workload in which root gives users a home group, takes it away, and gives them another. Each
-/// user is an [OwnerSubject].
+/// A workload in which root makes each user the owner of a group, takes that group away, and gives
+/// the user another one. Each user is an [OwnerSubject].
 final class Owners {
   private static final long ACTIVITY = 2_000_000_000L;
   private static final String GROUPS = "quorate.v1.Groups/";
@@ -61,7 +61,7 @@ final class Owners {
   }
 
   /// Chooses the user's credentials: a certificate or a token. The token is issued before the user
-  /// has a home, so a node that lags may know the user, but not its home.
+  /// owns a group, so a lagging node may know the user, but not the user's group.
   private void identify(String name, Runnable next) {
     if (draw.chance(0.5)) {
       settle(name, new Credentials(null, name, ""), next);
@@ -83,7 +83,7 @@ final class Owners {
         });
   }
 
-  /// Creates a home group for a user. The creation may be refused while nodes are down, and the
+  /// Creates a group that the user owns. The creation may be refused while nodes are down, and the
   /// user is then abandoned.
   private void create(String name, int number, Runnable next, Runnable then) {
     var request =

@@ -43,8 +43,8 @@ public final class UserWorkload implements Workload {
   /// Time for the last writes of the users to take effect or to fail.
   private static final long LATE_WRITES = 10 * SECOND;
 
-  /// The number of users that get their rights before the faults begin, because a chain of changes
-  /// seldom fails at that time.
+  /// The number of users that get their rights before the faults begin. Granting rights takes
+  /// several calls in a row, which seldom fail before the faults.
   private static final int PREPARED = 12;
 
   /// A call of etcd's `Auth` service that changes a user's rights.
@@ -232,7 +232,7 @@ public final class UserWorkload implements Workload {
     };
   }
 
-  /// Lets a subject work for a while, and then takes its rights away.
+  /// Lets a user make calls for a while, and then revokes the user's rights.
   private void threaten(
       String name, @Nullable String token, List<Change> revocation, Runnable then) {
     var timeline = cluster.world.timeline();
