@@ -126,8 +126,8 @@ public record ShortAnswer(
 
   /// Compares the protocols by the number of network partitions in which writes resumed in every
   /// run. A single run is enough to report a strength or weakness, because a failure to resume is
-  /// not measurement noise. But one run does not show how often that happens, so such a finding
-  /// gets a remark.
+  /// not measurement noise. But one run does not show how often that happens, so such a finding is
+  /// marked as having too few samples.
   private static Optional<Reason> partitions(Figures figures, String protocol, boolean isStrength) {
     var possible =
         figures.partitions().stream()
