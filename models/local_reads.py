@@ -60,7 +60,7 @@ class Barrier(NamedTuple):
 class State(NamedTuple):
     replicas: tuple[Replica, ...] = (Replica(), Replica())
     shown: int = 0  # the last write that any replica has ever applied
-    barrier: Barrier | None = None  # the one that is under way
+    barrier: Barrier | None = None  # the barrier that is under way
     current: int | None = None  # the age of the latest barrier whose index is applied
 
     def with_replica(self, n: int, replica: Replica) -> State:

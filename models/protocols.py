@@ -20,7 +20,7 @@ CHOSEN = 99  # Ballot.CHOSEN
 
 class Replica(NamedTuple):
     era: int = 0
-    term: int = 1  # the highest one that it has promised
+    term: int = 1  # the highest term that the replica has promised
     log: Log = ()
     decided: int = 0
     leads: bool = False

@@ -23,7 +23,7 @@ from protocols import PAXOS, RAFT, STOP_SIGN, ZAB, Entry, Log, Protocol, Replica
 from search import check
 
 T = TypeVar("T")
-NODES = range(4)  # in each era, one of them is a learner
+NODES = range(4)  # in each era, one of the nodes is a learner
 
 
 class Mistake(Enum):
@@ -43,7 +43,7 @@ class Mistake(Enum):
 
 class Era(NamedTuple):
     protocol: Protocol
-    voters: tuple[int, ...] = (0, 1, 2)  # the first of them leads term 1 without an election
+    voters: tuple[int, ...] = (0, 1, 2)  # the first voter leads term 1 without an election
     electing: int = 2
     deciding: int = 2
     has_lease: bool = False
@@ -57,7 +57,7 @@ class Era(NamedTuple):
 class Case(NamedTuple):
     eras: tuple[Era, ...]
     writes: int = 1
-    elections: int = 1  # in all eras together
+    elections: int = 1  # the number of elections in all eras together
 
     def __str__(self) -> str:
         eras = " to ".join(map(str, self.eras))
@@ -72,12 +72,12 @@ class Term(NamedTuple):
     log: Log = ()
     first: int = 0  # the leader has taken over when it has decided this index
     has_taken_over: bool = False
-    marks: tuple[int, ...] = ()  # any voter may act as their origin
+    marks: tuple[int, ...] = ()  # any voter may act as the origin of a mark
     chosen: frozenset[int] = frozenset()  # the indexes that a deciding quorum has acknowledged
     held: frozenset[tuple[int, int]] = frozenset()  # the other acknowledgements: index and voter
     lease: tuple[int, ...] = ()  # the voters on which a valid lease relies
     hands_over: bool = False
-    owed: int | None = None  # None while voters can still confirm the term: then all is owed
+    owed: int | None = None  # None while voters can confirm the term: reads owe all decisions
 
     def without_leader(self) -> Term:
         """Only origins can still count."""
@@ -116,7 +116,7 @@ class State(NamedTuple):
 
 Steps = Iterator[tuple[str, State]]
 FORGOTTEN = Term(has_begun=True, owed=0)
-LEFT_BEHIND = Replica(term=0)  # can only enter the next era
+LEFT_BEHIND = Replica(term=0)  # a replica that can only enter the next era
 
 
 def replaced[T](items: tuple[T, ...], at: int, item: T) -> tuple[T, ...]:
@@ -177,7 +177,7 @@ class ReadIndex:
             if (era, number) < oldest:
                 state = state.with_term(Replica(era, number), FORGOTTEN)
             elif self.can_confirm(state, era, number):
-                if term.owed is not None and self.mistake is Mistake.OTHER_ERA:  # terms fall
+                if term.owed is not None and self.mistake is Mistake.OTHER_ERA:  # terms decrease
                     state = state.with_term(Replica(era, number), term._replace(owed=None))
             elif term.owed is None:
                 state = state.with_term(Replica(era, number), term._replace(owed=len(state.known)))

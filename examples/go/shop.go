@@ -47,7 +47,7 @@ func in(group string) context.Context {
 	return metadata.AppendToOutgoingContext(context.Background(), "quorate-group", group)
 }
 
-// repeat sends a request that is safe to repeat. etcd's client takes the nodes in turn.
+// repeat sends a request that is safe to repeat. etcd's client tries the nodes in turn.
 func repeat[T any](ctx context.Context, send func(context.Context) (T, error)) (T, error) {
 	for attempt := 1; ; attempt++ {
 		limited, cancel := context.WithTimeout(ctx, timeout)
@@ -114,14 +114,14 @@ func openSession(client *clientv3.Client, lease clientv3.LeaseID) (*session, err
 
 func write[T any](s *session, send func(context.Context) (T, error)) (T, error) {
 	s.number++
-	// The last part acknowledges all earlier writes, so none of them can overtake this one.
+	// The last number in the metadata acknowledges all earlier writes, so none of them can overtake this one.
 	place := fmt.Sprintf("%s/%d/%d", s.id, s.number, s.number-1)
 	numbered := metadata.AppendToOutgoingContext(in(orders), "quorate-session", place)
 	answer, failure := repeat(numbered, send)
 	if failure == nil {
 		return answer, nil
 	}
-	// An attempt may have taken effect, or may still be on its way. Settle ends that doubt.
+	// An attempt may have taken effect, or may still be on its way. Settle determines the outcome.
 	settled, err := repeat(in(orders), func(ctx context.Context) (*quoratepb.SettleResponse, error) {
 		return s.service.Settle(ctx, &quoratepb.SettleRequest{Session: s.id, Sequence: s.number, Acknowledged: s.number - 1})
 	})
@@ -137,7 +137,8 @@ func write[T any](s *session, send func(context.Context) (T, error)) (T, error) 
 	return answer, nil
 }
 
-// read returns a number, which is 0 for a missing key, and what a commit has to check of it.
+// read returns the number stored at a key, or 0 for a missing key, and the record of the read that a commit has to
+// check.
 func read(client *clientv3.Client, group, key string) (int, *quoratepb.GroupPart, error) {
 	answer, err := repeat(in(group), func(ctx context.Context) (*clientv3.GetResponse, error) {
 		return client.Get(ctx, key)

@@ -92,7 +92,7 @@ def lease(nodes: Nodes) -> Iterator[int]:
         yield lease_id
     finally:
         ended.set()
-        with suppress(grpc.RpcError):  # Then the lease expires.
+        with suppress(grpc.RpcError):  # If the revocation fails, the lease expires.
             nodes.call(
                 lambda node: LeaseStub(node).LeaseRevoke, etcd.LeaseRevokeRequest(ID=lease_id)
             )
@@ -109,13 +109,15 @@ class Session:
 
     def write(self, method: Method[T], request: object) -> T:
         self.number += 1
-        # The last part acknowledges all earlier writes, so none of them can overtake this one.
+        # The last number in the metadata acknowledges all earlier writes, so none of them can
+        # overtake this one.
         place = f"{self.id}/{self.number}/{self.number - 1}"
         try:
             return self.nodes.call(method, request, session=place)
         except grpc.RpcError as error:
             failure = error.details()
-        # An attempt may have taken effect, or may still be on its way. Settle ends that doubt.
+        # An attempt may have taken effect, or may still be on its way. Settle determines the
+        # outcome.
         settle = SettleRequest(session=self.id, sequence=self.number, acknowledged=self.number - 1)
         try:
             if not self.nodes.call(lambda node: SessionsStub(node).Settle, settle).took_effect:

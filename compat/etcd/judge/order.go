@@ -15,7 +15,7 @@ type order struct {
 	revisions map[int64][]model.EtcdOperation
 	puts      map[model.Event]sighting
 
-	// How many calls contain each put. Only a put of one call shows whether that call has taken effect.
+	// How many calls contain each put. A put shows that a call has taken effect only if no other call contains it.
 	senders map[model.Event]int
 }
 

@@ -24,11 +24,13 @@ const (
 	callsPerSecond   = 200
 	compactionPeriod = 3 * time.Second
 
-	// A read is local only if its replica holds no older write back, so the writes must leave gaps.
+	// The reduced call rate for testing local reads. A read is local only if its replica is not delaying an older write,
+	// so the writes must leave gaps.
 	sparseCallsPerSecond = 10
 	readerPause          = 20 * time.Millisecond
 
-	// Longer than in etcd's tests, because each call without an answer multiplies the orders that Porcupine tries.
+	// The timeout of a call is longer than in etcd's tests, because each call without an answer multiplies the orders that
+	// Porcupine tries.
 	callTimeout = 3 * time.Second
 
 	// How long a healthy cluster may take for a step before or after the traffic.
@@ -48,7 +50,7 @@ type session struct {
 }
 
 // record sends the traffic until meanwhile returns, and reports what each client has seen. Once the traffic has run, it
-// returns the reports also with an error.
+// returns the reports even if it also returns an error.
 func (s session) record(meanwhile func()) ([]report.ClientReport, error) {
 	traffic.RequestTimeout = callTimeout
 	ctx, err := s.withMetadata(context.Background())
@@ -82,7 +84,7 @@ func (s session) record(meanwhile func()) ([]report.ClientReport, error) {
 
 	if err = s.putLast(ctx, callers); err == nil {
 		if s.isControl {
-			lastRevision <- 2 // The model has to find the difference, and not this wait.
+			lastRevision <- 2 // In a control run, the failure must come from the model, not from the wait below.
 		} else {
 			lastRevision <- report.OperationsMaxRevision(callers.Reports())
 		}
@@ -169,7 +171,8 @@ func (s session) begin(ctx context.Context, running *sync.WaitGroup, callers *cl
 	err = traffic.SimulateWatchTraffic(ctx, running, &traffic.WatchDefault, s.endpoints, callers, s.load, traffic.RunWatchLoopParam{
 		Config: traffic.WatchDefault, QPSLimiter: watchPace, KeyStore: keys, Storage: objects, Finish: finish, Logger: zap.NewNop(),
 	})
-	// A compactor asks its first endpoint for the status, which a node without the replica refuses. So there are two.
+	// A compactor asks its first endpoint for the status, which a node without the replica refuses. So two compactors run,
+	// with different first endpoints.
 	for _, endpoints := range [][]string{s.endpoints, s.endpoints[1:]} {
 		if err == nil && len(endpoints) > 0 {
 			err = traffic.SimulateCompactionTraffic(ctx, running, &traffic.CompactionDefault, endpoints, callers, restarting{s.load},

@@ -13,7 +13,7 @@ import (
 // settleAll decides the outcomes of failed calls where the rest of the history shows them. A failed call may take effect
 // at any later time or never, so each one that stays open multiplies the orders that Porcupine has to try.
 //
-// Each decision only takes orders away. So a wrong decision can make the judge reject a history, but never accept one.
+// Each decision only rules out orders. So a wrong decision can make the judge reject a history, but never accept one.
 func settleAll(reports []report.ClientReport, writes order) []report.ClientReport {
 	refusals := unexplainedRefusals(reports)
 	settled := slices.Clone(reports)

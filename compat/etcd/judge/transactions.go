@@ -18,11 +18,11 @@ type store map[string]string
 // A transaction is one attempt, as its client has seen it. A plain get or put is a transaction too.
 type transaction struct {
 	Client int
-	// Times of one clock: before the first read, and after the answer to the commit.
+	// Two readings of the same clock: before the first read, and after the answer to the commit.
 	Begin, End int64
-	// All that was found under each prefix. The reads precede the writes.
+	// The keys and values that were read under each prefix. The reads precede the writes.
 	Reads map[string]store
-	// The empty value deletes a key.
+	// The values that were written. An empty value deletes its key.
 	Writes  store
 	Outcome string
 }
@@ -75,7 +75,7 @@ func (t transaction) spansGroups() bool {
 }
 
 // operationsOf leaves out the aborted transactions, so a read of one of their values has no explanation. A transaction
-// with an unknown outcome lasts beyond all others. If it had no effect, Porcupine puts it there.
+// with an unknown outcome lasts beyond all others. If it had no effect, Porcupine orders it after all others.
 func operationsOf(history []transaction) (operations []porcupine.Operation) {
 	var end int64
 	for _, t := range history {

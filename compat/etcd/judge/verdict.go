@@ -15,8 +15,8 @@ import (
 	"go.uber.org/zap"
 )
 
-// etcd exports these two checks only together with a step that needs its log files. Compare the signatures when you
-// change etcd's version: the linker does not.
+// etcd exports the checks of watches and of serializable reads only together with a step that needs its log files.
+// Compare the signatures when you change etcd's version: the linker does not.
 
 //go:linkname checkWatches go.etcd.io/etcd/tests/v3/robustness/validate.validateWatch
 func checkWatches(*zap.Logger, validate.Config, []report.ClientReport, *model.EtcdReplay) validate.Result
@@ -27,7 +27,7 @@ func checkOldReads(*zap.Logger, []porcupine.Operation, *model.EtcdReplay) valida
 const (
 	searchTime = 2 * time.Minute
 
-	// Fewer answers prove too little.
+	// A history with fewer answers than this proves too little.
 	leastAnswers = 100
 )
 

@@ -92,7 +92,7 @@ func connect(endpoint string) *etcd.Client {
 	return must(etcd.New(config))
 }
 
-// mark puts a key for the watcher, and returns its revision.
+// mark puts a marker key for the watcher, and returns its revision.
 func (run *load) mark(name string) int64 {
 	call, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()

@@ -9,7 +9,7 @@ const hosts = process.argv[2].split(',');
 const one = new Etcd3({ hosts });
 const other = new Etcd3({ hosts });
 
-/** Waits until `holds` does, for at most ten seconds. */
+/** Waits until `holds` returns true, for at most ten seconds. */
 async function eventually(what, holds) {
   const end = Date.now() + 10_000;
   while (!(await holds())) {

@@ -21,7 +21,7 @@ function parseActions(text) {
 }
 
 /**
- * The server checks the request.
+ * Reads the run from the page's address. Validating the request is left to the server.
  * @returns {Place}
  */
 export function readAddress() {

@@ -114,7 +114,7 @@ export function showTrack(recording, go) {
   element('marks').replaceChildren(
     ...marks.map((mark) => {
       const label = `${seconds(mark.at)}: ${mark.text}`;
-      // The keyboard reaches them with Page Up and Page Down, because a seed has dozens.
+      // The keyboard reaches the marks with Page Up and Page Down, because a seed has dozens.
       const attributes = { type: 'button', tabindex: -1, title: label, 'aria-label': label };
       const button = html('button', { ...attributes, class: isNote(mark) ? 'note' : 'fault' }, isNote(mark) ? '●' : '▲');
       button.style.left = `${(100 * (mark.at - from)) / Math.max(1, to - from)}%`;
@@ -130,7 +130,7 @@ export function showTime(player) {
   setText(element('play'), player.isPlaying ? 'Pause' : 'Play');
   input('time').value = String(player.time);
   fill(input('time'), { 'aria-valuetext': seconds(player.time), 'data-time': player.time });
-  // A screen reader could not keep up with playback.
+  // The panels are marked busy during playback, because a screen reader could not keep up.
   fill(element('panels'), { 'aria-busy': String(player.isPlaying) });
 }
 
@@ -153,7 +153,7 @@ export function connectActions(act) {
 }
 
 /**
- * Binds keys wherever the focused element has no use for them.
+ * Binds keyboard shortcuts, which apply unless the focused element uses the key itself.
  * @param {Record<string, () => void>} bindings
  */
 export function connectKeys(bindings) {

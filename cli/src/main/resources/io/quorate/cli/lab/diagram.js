@@ -10,15 +10,15 @@ import { hasStar, isHeartbeat, lostAt, roleOf } from './recording.js';
 /** @import { Box, Geometry } from './geometry.js' */
 /** @import { Moment } from './recording.js' */
 
-/** A full ring is this much time, in microseconds. No election timer is longer. */
+/** The time that a full timer ring represents, in microseconds. No election timer is longer. */
 const LONGEST_TIMER = 2_000_000;
 
-/** A busy seed has more messages in flight than anyone could tell apart. */
+/** The limit on drawn packets. A busy seed has more messages in flight than anyone could tell apart. */
 const MAX_PACKETS = 120;
 const MAX_LABELS = 10;
 
 /**
- * The labels of a plain scene, which knows no protocol yet. Other messages have none there.
+ * The message labels of a plain scene, which names no protocol yet. Other messages have no label there.
  * @type {Record<string, string>}
  */
 const PLAIN_LABELS = {
@@ -28,7 +28,7 @@ const PLAIN_LABELS = {
   'Forwarded write': 'Forwarded write',
 };
 
-/** The messages that only watch over a leader. Heartbeats among them also confirm reads. */
+/** The messages that only monitor the leader. Heartbeats among them also confirm reads. */
 const OF_LEADERSHIP = /^(Heartbeat|Leader )/;
 
 /**
@@ -104,7 +104,7 @@ export class Diagram {
   /**
    * @param {Recording} recording of the same cluster; its packets may reuse the ids of the old ones
    * @param {Style} style
-   * @param {boolean} wantsHeartbeats whether to draw them in any style
+   * @param {boolean} wantsHeartbeats whether to draw heartbeats in any style
    */
   update(recording, style, wantsHeartbeats) {
     this.recording = recording;
@@ -314,7 +314,7 @@ export class Diagram {
       const drawn = this.packets.get(packet.id) ?? this.createPacket(packet);
       this.packets.set(packet.id, drawn);
       const share = Math.min(1, (moment.time - packet.at) / Math.max(1, packet.due - packet.at));
-      // The recording does not have the fate of a message that is due after its end.
+      // The recording does not say what happens to a message that is due after its end.
       const isDoomed = packet.due >= this.recording.end && share >= 0.5 && moment.isCut(packet.from, packet.to);
       const isLost = isDoomed || lostAt(packet) <= moment.time;
       const point = this.geometry.along(this.place(packet.from), this.place(packet.to), isLost ? 0.5 : share, 10);

@@ -6,7 +6,7 @@
 /** The size of a character of a label. */
 const CHARACTER = { width: 7.5, height: 16 };
 
-/** A small diagram has room only for the names of clients. */
+/** The dimensions of each size of diagram. A small diagram has room only for the names of clients. */
 const SIZES = {
   large: { width: 720, height: 340, radius: 42, card: { width: 160, height: 78 } },
   medium: { width: 660, height: 225, radius: 36, card: { width: 160, height: 78 } },
@@ -27,7 +27,7 @@ export class Geometry {
   /**
    * @param {keyof typeof SIZES} size
    * @param {number} count the number of nodes
-   * @param {boolean} hasClients whether to leave a column on each side for them
+   * @param {boolean} hasClients whether to leave a column on each side for clients
    */
   constructor(size, count, hasClients) {
     const { width, height, radius, card } = SIZES[size];
@@ -85,7 +85,7 @@ export class Geometry {
    * A point on the way from the rim of one node to that of another.
    * @param {Point} from
    * @param {Point} to
-   * @param {number} share of the way
+   * @param {number} share the fraction of the way
    * @param {number} aside the distance to the right of the direct line
    */
   along(from, to, share, aside = 0) {

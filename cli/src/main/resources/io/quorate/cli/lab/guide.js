@@ -1,4 +1,4 @@
-// Leads through a scene: its question, its notes and its lesson.
+// Guides the user through a scene: its question, its notes and its lesson.
 
 import { element, isSeed, titleIn } from './controls.js';
 import { find, html, setText } from './dom.js';
@@ -7,7 +7,7 @@ import { isSaved } from './session.js';
 
 /** @import { Recording, Show, Step } from './types.js' */
 
-/** Notes of several runs that are closer than this many microseconds are one stop. */
+/** Notes of several runs that are closer than this many microseconds count as one stop of the playback. */
 const SAME_MOMENT = 1_000;
 
 const PAUSED = { stage: 'Paused', text: 'Time stands still. Press “Play” or “Step” to see what follows.' };
@@ -21,7 +21,7 @@ const notesOf = (recording, time) => upTo(recording.marks, time).filter(isNote);
 export class Guide {
   /**
    * @param {Show} show
-   * @param {Recording[]} recordings those that are shown
+   * @param {Recording[]} recordings the recordings that are shown
    * @param {string} view
    */
   constructor(show, recordings, view) {

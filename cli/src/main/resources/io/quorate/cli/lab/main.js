@@ -26,7 +26,7 @@ const ADDRESS_PERIOD = 400;
 
 /** @type {Show | undefined} */
 let show;
-/** @type {RunRequest} The request for that run, without the defaults that the server has added. */
+/** @type {RunRequest} The request for the loaded run, without the defaults that the server has added. */
 let asked = {};
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let addressTimer;
@@ -200,7 +200,7 @@ function followAddress() {
  */
 function act(action) {
   const wasPlaying = player.isPlaying;
-  // The notes end here, so the user needs the other controls.
+  // A user's action ends the scene's notes, so the user needs the other controls.
   wantsDetails ||= show?.style === 'PLAIN';
   player.pause();
   enqueue(async () => {

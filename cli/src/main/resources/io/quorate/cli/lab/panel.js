@@ -33,7 +33,9 @@ export class Panel {
     this.hasCards = size !== 'small';
     this.caption = caption;
     this.group = recording.groups[0]?.number ?? 0;
-    /** The group that the notes are about. The user may choose another one until that changes. */
+    /**
+     * The group that the notes are about. The user may choose another group until the notes move to a different one.
+     */
     this.focus = this.group;
     this.groups = document.createElement('select');
     /** @type {Step[]} */
@@ -75,7 +77,7 @@ export class Panel {
   }
 
   /**
-   * Opens the inspector. A message stops the time, because it would be gone in a moment.
+   * Opens the inspector. Inspecting a message pauses playback, because the message would be gone in a moment.
    * @param {Subject} subject
    */
   inspect(subject) {

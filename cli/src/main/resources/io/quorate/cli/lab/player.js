@@ -25,13 +25,13 @@ export class Player {
     this.onEnd = onEnd;
     /** The time that is shown. */
     this.time = 0;
-    /** The time at which the present glide ends; otherwise the same. */
+    /** The time at which the present glide ends; the same as `time` if there is no glide. */
     this.goal = 0;
     this.from = 0;
     this.to = 0;
     this.speed = 1;
     this.isPlaying = false;
-    /** @type {number | undefined} The time at which the present travel ends. */
+    /** @type {number | undefined} The time at which the playback begun by `travel` stops. */
     this.destination = undefined;
     /** @type {Step[]} */
     this.steps = [];
@@ -42,7 +42,7 @@ export class Player {
   }
 
   /**
-   * @param {Recording[]} recordings that share the clock
+   * @param {Recording[]} recordings the recordings, which share one clock
    * @param {Detail} detail
    */
   load(recordings, detail) {
@@ -84,7 +84,7 @@ export class Player {
   }
 
   /**
-   * Moves to a time in a moment, so that the eye can follow the messages.
+   * Moves to a time in a short animation, so that the eye can follow the messages.
    * @param {number} goal
    */
   glide(goal) {
@@ -170,7 +170,7 @@ export class Player {
 
   /**
    * @param {number} millis on the screen
-   * @returns {Step | undefined} the step at which it has stopped
+   * @returns {Step | undefined} the step at which playback has stopped
    */
   advance(millis) {
     const { time } = this;

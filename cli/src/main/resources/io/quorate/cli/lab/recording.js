@@ -80,7 +80,7 @@ export function markWrongAnswers([real, broken]) {
 }
 
 /**
- * The role of a replica. Paxos for one value has no leader, so that is a proposer there.
+ * The role of a replica. Paxos for one value has no leader, so there the leader is called a proposer.
  * @param {State} state
  * @param {Style} style
  */
@@ -183,7 +183,7 @@ export class Moment {
     return this.data.findLast((each) => each.node === node && each.group === group) ?? { pairs: [], omitted: 0 };
   }
 
-  /** The messages so far, and the leaders after the first of each group. */
+  /** Counts the messages so far, and the leaders that followed the first leader of each group. */
   counts() {
     const counts = { messages: 0, heartbeats: 0, lost: 0, leaders: 0 };
     for (const packet of this.sent) {

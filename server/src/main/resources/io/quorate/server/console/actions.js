@@ -17,13 +17,13 @@ export const PROTOCOLS = { raft: 'Raft', paxos: 'Multi-Paxos', zab: 'Zab' };
 
 const CHOICES = Object.entries(PROTOCOLS).map(([value, text]) => ({ value, text }));
 
-/** The options that only some protocols have, turned off in a request and on the command line. */
+/** The request fields and command-line flags that turn off the options that only some protocols have. */
 const NO_OPTIONS = {
   request: { leader_lease_millis: 0, leaderless_reads: false, electing_quorum: 0, deciding_quorum: 0 },
   flags: ['--leader-lease=0', '--leaderless-reads=false', '--electing-quorum=0', '--deciding-quorum=0'],
 };
 
-/** In a field for zones, this removes the setting, because an empty field leaves it as it is. */
+/** The input that clears a zone setting. An empty field would leave the setting unchanged. */
 const NO_ZONE = '-';
 
 const PATIENT = { millis: 60_000 };
@@ -104,7 +104,11 @@ function settingFlags({ replicas, zones, learnerZones, leaderZone, owner, quota,
   ].filter(Boolean);
 }
 
-/** Undefined if all fields are empty. @param {import('./dialog.js').Values} values */
+/**
+ * The group settings that the dialog's fields specify; undefined if all fields are empty.
+ *
+ * @param {import('./dialog.js').Values} values
+ */
 function settingsOf({ replicas, zones, learnerZones, leaderZone, owner, quota, maxCalls, maxWrites }) {
   return replicas || zones || learnerZones || leaderZone || owner || quota || maxCalls || maxWrites ? {
     zones: zones ? { names: zonesIn(zones) } : undefined,
@@ -179,7 +183,7 @@ export function configureGroup(group) {
 
 /** @param {Group} group */
 export function switchProtocol(group) {
-  // Local reads work with each protocol, so they stay.
+  // Local reads work with every protocol, so a switch keeps that option.
   const lost = group.options?.split(', ').filter((option) => !option.startsWith('local reads')).join(', ');
   const { request, flags } = lost ? NO_OPTIONS : { request: {}, flags: [] };
   confirm({
@@ -228,7 +232,7 @@ export function replaceMember(node) {
 }
 
 /**
- * Takes the lock only from the holders that the user has seen.
+ * Breaks a lock, but removes only the holders that the user has seen.
  *
  * @param {string} group @param {import('./queues.js').Queue} lock
  */

@@ -9,7 +9,7 @@
  * @typedef {{ group?: string, signal?: AbortSignal, millis?: number }} Options
  */
 
-/** gRPC's status codes, and two for a node that does not answer or has no quorum. */
+/** gRPC's status codes, and two codes of the console's own for a node that does not answer or has no quorum. */
 export const Code = {
   NO_QUORUM: -2,
   NO_ANSWER: -1,
@@ -41,7 +41,7 @@ export function isRefusal(error) {
   return hasCode(error, Code.PERMISSION_DENIED, Code.NOT_FOUND, Code.UNAUTHENTICATED);
 }
 
-/** The token is kept only here, so a reload logs the user out. */
+/** The current login. The token is kept only in this object, so a reload logs the user out. */
 export const session = {
   user: '',
   token: '',
@@ -158,8 +158,8 @@ export async function* messages(path, body, signal) {
 }
 
 /**
- * Throws the error of a call that needs a quorum, with the code NO_QUORUM if that is its cause. A lost node lets such a
- * call time out too, but then it also fails to send a file.
+ * Throws the error of a call that needs a quorum, with the code NO_QUORUM if a missing quorum caused it. Such a call also times
+ * out at an unreachable node, so fetching a static file tells the two cases apart.
  *
  * @param {unknown} error @returns {Promise<never>}
  */

@@ -48,10 +48,10 @@ function logOut() {
 class App extends Live {
   overview = this.poll(1500, loadOverview);
   quorum = this.poll(1000, (signal) => confirmQuorum(signal).catch((error) => {
-    this.overview.refresh(); // It tells whether the node is lost.
+    this.overview.refresh(); // The overview shows whether the node is unreachable.
     throw error;
   }));
-  /** The user who has logged in last. Its drafts stay while it logs in again. */
+  /** The user who has logged in last. Unsaved edits are kept if the same user logs in again. */
   viewer = '';
   /** @type {Set<string>} the groups that were trees when they last reported their state */
   trees = new Set();
@@ -67,7 +67,7 @@ class App extends Live {
       if (this.viewer) claimPlace(this.viewer);
       this.forceUpdate();
     });
-    // Data also become old while nothing happens.
+    // Redraw every second, because data go stale even if no event occurs.
     setInterval(() => this.forceUpdate(), 1000);
     super.componentDidMount();
   }
@@ -86,7 +86,10 @@ class App extends Live {
     return isRefusal(this.overview.error) || hasCode(this.overview.error, Code.FAILED_PRECONDITION);
   }
 
-  /** The overview shows a lost majority seconds before the read that confirms the quorum times out. */
+  /**
+   * Whether the node reaches a majority. The overview shows a lost majority seconds before the read that confirms the quorum
+   * times out.
+   */
   get reachesMajority() {
     const quorum = this.overview.data && quorumOf(this.overview.data);
     return !quorum || quorum.up >= quorum.majority;
@@ -134,7 +137,11 @@ class App extends Live {
         [...names].map((name) => h('option', { key: name, value: name }, name))));
   }
 
-  /** A group without a replica here has no revision unless a voter has answered. @param {string} name */
+  /**
+   * Whether a group is a znode tree. A group without a replica on this node has no revision unless a voter has answered.
+   *
+   * @param {string} name
+   */
   isTree(name) {
     const group = this.overview.data?.groups.find((each) => each.name === name);
     if (group?.tree) this.trees.add(name);
@@ -142,7 +149,7 @@ class App extends Live {
     return this.trees.has(name);
   }
 
-  /** Replaces all views while the node gives no overview. */
+  /** The notice that replaces all views while the node returns no overview. */
   explanation() {
     const { error } = this.overview;
     const notice = (/** @type {string} */ title, /** @type {string[]} */ ...texts) =>

@@ -6,7 +6,7 @@ import { confirm } from './dialog.js';
 import { downloadFolder, timestamp } from './download.js';
 import { commandHere, counted, size } from './format.js';
 
-/** The browser holds the whole backup before it saves the file. */
+/** The size limit of a backup. The browser holds the whole backup before it saves the file. */
 const MOST_BYTES = 250 * 2 ** 20;
 
 /** A snapshot ends with its SHA-256. */
@@ -38,7 +38,11 @@ async function receive(signal) {
   return snapshots;
 }
 
-/** Names that differ only in case get a suffix, as in ClusterSnapshot. @param {string} group @param {Map<string, Blob>} files */
+/**
+ * The file name of a group's snapshot. Names that differ only in case get a suffix, as in ClusterSnapshot.
+ *
+ * @param {string} group @param {Map<string, Blob>} files
+ */
 function fileOf(group, files) {
   const isTaken = [...files.keys()].some((name) => name.toLowerCase() === `${group.toLowerCase()}.db`);
   const capitals = [...group].reduce((bits, letter, index) => (/[A-Z]/.test(letter) ? bits | (1n << BigInt(index)) : bits), 0n);

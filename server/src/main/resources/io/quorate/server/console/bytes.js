@@ -12,7 +12,7 @@ const SEQUENCE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\
 /** Control characters, and those that reverse the letters after them. */
 const NOT_TEXT = /(?![\t\n]|\r\n)[\p{Cc}\u202d\u202e]/u;
 
-/** These marks belong to scripts that run from right to left. Elsewhere, they would only reorder digits. */
+/** The direction marks and the letters of right-to-left scripts. In other text, the marks would only reorder digits. */
 const RIGHT_TO_LEFT = { mark: /[\u061c\u200f\u202b\u2067]/, letter: /(?=\p{L})[\u0590-\u08ff\ufb1d-\ufefc\u{1e800}-\u{1efff}]/u };
 
 /** Spaces that a reader can tell apart, and the joiners and selectors that shape the characters next to them. */
@@ -24,7 +24,7 @@ const SHAPING = [
   /\u{1f3f4}[\u{e0061}-\u{e007a}]+\u{e007f}/u,
 ].map((each) => each.source).join('|');
 
-/** Matches each character that a reader cannot see. Its group matches those that are exempt. */
+/** Matches each character that a reader cannot see. The capture group matches those that are exempt. */
 const INVISIBLE = new RegExp(String.raw`(${SHAPING})|[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}]`, 'gu');
 
 /** The search for the beginning of a character looks this far back. An emoji can have 35 bytes. */
@@ -47,14 +47,14 @@ export function fromText(text) {
   return Array.from(encoder.encode(text), (byte) => String.fromCharCode(byte)).join('');
 }
 
-/** Uint8Array.from is many times slower. @param {string} bytes */
+/** Converts bytes to a Uint8Array with a loop, because Uint8Array.from is many times slower. @param {string} bytes */
 export function arrayOf(bytes) {
   const array = new Uint8Array(bytes.length);
   for (let i = 0; i < bytes.length; i++) array[i] = bytes.charCodeAt(i);
   return array;
 }
 
-/** @param {string} bytes @returns {string | undefined} undefined if they are not UTF-8 */
+/** @param {string} bytes @returns {string | undefined} undefined if the bytes are not UTF-8 */
 export function decode(bytes) {
   if (!/[\x80-\xff]/.test(bytes)) return bytes;
   try {
@@ -64,14 +64,16 @@ export function decode(bytes) {
   }
 }
 
-/** @param {string} bytes @returns {string | undefined} undefined unless they are text, in any script */
+/** @param {string} bytes @returns {string | undefined} undefined unless the bytes are text, in any script */
 export function toText(bytes) {
   const text = decode(bytes);
   if (text === undefined || NOT_TEXT.test(text)) return undefined;
   return RIGHT_TO_LEFT.mark.test(text) && !RIGHT_TO_LEFT.letter.test(text) ? undefined : text;
 }
 
-/** @param {string} bytes @returns {string | undefined} undefined unless a text field or a terminal returns them unchanged */
+/**
+ * @param {string} bytes @returns {string | undefined} undefined unless a text field or a terminal would leave the bytes unchanged
+ */
 export function toInput(bytes) {
   return bytes.includes('\r') ? undefined : toText(bytes);
 }
@@ -103,7 +105,7 @@ export function escaped(bytes) {
     .replace(INVISIBLE, (character, exempt) => exempt ?? hexEscapes(character < '\x80' ? character : fromText(character)));
 }
 
-/** Like {@link escaped}, but UTF-8 keeps its lines. @param {string} bytes */
+/** Like {@link escaped}, but keeps the line breaks of valid UTF-8. @param {string} bytes */
 export function escapedLines(bytes) {
   return decode(bytes) === undefined ? escaped(bytes) : bytes.split('\n').map(escaped).join('\n');
 }
@@ -140,12 +142,16 @@ export function visibleName(name) {
   return shortened(fromText(name)).replace(/^\s+|\s+$|\s{2,}/g, (spaces) => hexEscapes(fromText(spaces)));
 }
 
-/** Equal for texts that differ only in case, or in how their accents are encoded. @param {string} bytes @returns {string} bytes */
+/**
+ * A folded form that is equal for texts that differ only in case, or in how their accents are encoded.
+ *
+ * @param {string} bytes @returns {string} bytes
+ */
 export function caseFolded(bytes) {
   return bytes.replace(/[a-z]+|[\x80-\xff]+/g, (run) => {
     if (run < '\x80') return run.toUpperCase();
     const text = decode(run);
-    // The dot is that of the Turkish İ, whose small letter is i.
+    // U+0307 is the dot of the Turkish İ. It is removed because the lower case of İ is i.
     return text === undefined ? run : fromText(text.toLowerCase().toUpperCase().normalize('NFD').replaceAll('\u0307', ''));
   });
 }

@@ -10,10 +10,10 @@ import { clock } from './format.js';
 const HEIGHT = 130;
 const COLOURS = 9;
 
-/** Makes a gap in one line also cover the times that only other lines have. */
+/** The uPlot join mode in which a gap in one line also covers the times that only other lines have. */
 const WIDEN_GAPS = 2;
 
-/** Lines differ in more than their colour. The legend has the same styles. */
+/** Dash patterns, so that lines differ in more than their colour. The legend has the same styles. */
 const DASHES = [[], [6, 3], [2, 3]];
 
 const SCHEME = matchMedia('(prefers-color-scheme: dark)');
@@ -23,7 +23,11 @@ function colour(name) {
   return () => getComputedStyle(document.documentElement).getPropertyValue(name);
 }
 
-/** A colour that returns gets another dash. @param {Line} line @param {number} index */
+/**
+ * The colour and dash pattern of a line. A colour that is reused gets a different pattern.
+ *
+ * @param {Line} line @param {number} index
+ */
 function styleOf({ isTotal }, index) {
   return isTotal
     ? { paint: '--text', dash: 0 }
@@ -35,7 +39,11 @@ function rounded(value) {
   return value?.toLocaleString('en', { maximumSignificantDigits: 3 }) ?? '–';
 }
 
-/** The chart of a new cluster begins with one minute. @param {number | null} first @returns {[number, number]} */
+/**
+ * The range of the time axis. The chart of a new cluster starts out one minute wide.
+ *
+ * @param {number | null} first @returns {[number, number]}
+ */
 function timeRange(first) {
   const now = Date.now() / 1000;
   return [Math.max(now - WINDOW_SECONDS, Math.min(now - 60, first ?? now)), now];
@@ -51,7 +59,7 @@ function isolatedPoints(plot, series) {
 /** @typedef {{ title: string, lines: Line[] }} ChartProps */
 
 /**
- * The latest values are also shown as text.
+ * A line chart that also shows its latest values as text.
  *
  * @extends {Component<ChartProps>}
  */

@@ -67,7 +67,8 @@ function changeTable({ nodes, groups, groupCount }) {
 }
 
 /**
- * The answers arrive at different times. A node counts as down if any of them says so, so that all sections agree.
+ * Reconciles the responses about nodes, which arrive at different times. A node counts as down if any of them says so, so that
+ * all sections agree.
  *
  * @param {Overview} overview @param {Changes | undefined} changes @param {import('./dev.js').DevNode[]} devNodes
  * @returns {{ overview: Overview, changes: Changes | undefined }}
@@ -105,13 +106,16 @@ export class ClusterView extends Live {
 
   devNodes = this.poll(1000, loadDevNodes);
 
-  /** It has data if the user administers a tenant. */
+  /** A poll that has data only if the user administers a tenant. */
   tenant = this.poll(5000, async (signal) => {
     const { data } = this.props.overview;
     return data && homeOf(data) && confirmAdministrator(signal);
   });
 
-  /** Only the role root gets the changes. This also holds for a client certificate, and without authentication. */
+  /**
+   * Whether the user has root's rights, judged by the call Members/Changes, which only root may make. This test also works with a
+   * client certificate, and without authentication.
+   */
   get isRoot() {
     const { data, error } = this.changes;
     return data !== undefined || (error !== undefined && !hasCode(error, Code.PERMISSION_DENIED));

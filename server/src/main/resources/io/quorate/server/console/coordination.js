@@ -46,13 +46,21 @@ function keyLink(group, base64) {
   return h('a', { href: href({ view: 'keys', group, prefix, key }) }, code(shortened(key)));
 }
 
-/** Clients of etcd leave the value empty. @param {import('./api.js').KeyValue} kv */
+/**
+ * The owner of a queued key: its value, or else its lease, because etcd's clients leave the value empty.
+ *
+ * @param {import('./api.js').KeyValue} kv
+ */
 function ownerOf({ value, lease }) {
   const bytes = bytesOf(value);
   return bytes ? code(shortened(bytes)) : ['lease ', code(hex(lease))];
 }
 
-/** If all keys that were read hold a read lock, the others may hold it too. @param {Queue} queue */
+/**
+ * Describes a queue's waiters. If all keys that were read hold a read lock, the unread keys may hold it too.
+ *
+ * @param {Queue} queue
+ */
 function waitersOf({ waiters, waiting }) {
   if (!waiting) return 'none';
   return waiters.length ? few(waiters.map(ownerOf), waiting) : `${number(waiting)} more hold it or wait`;
@@ -62,7 +70,7 @@ function waitersOf({ waiters, waiting }) {
 
 /** @extends {Live<QueuesProps>} */
 class Queues extends Live {
-  /** Where this page and the earlier ones begin. */
+  /** The first key of the current page and of each earlier page. */
   starts = [this.props.parent];
 
   page = this.poll(2000, (signal) =>
@@ -107,7 +115,11 @@ class Queues extends Live {
 
 /** @typedef {Props & { isTree: boolean }} LeasesProps */
 
-/** In a tree, a lease is a session. Of its keys, those with a path are its ephemerals. @extends {Live<LeasesProps>} */
+/**
+ * The list of leases. In a tree, a lease is a session, and its keys that are paths are the session's ephemerals.
+ *
+ * @extends {Live<LeasesProps>}
+ */
 class Leases extends Live {
   first = 0;
 

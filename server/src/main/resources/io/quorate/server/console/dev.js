@@ -14,7 +14,7 @@ import { button } from './widgets.js';
 
 const PATH = '/quorate/v1/Dev/';
 
-/** Known after the first answer. */
+/** Whether the node is a regular server, not part of `quorate dev`. Known after the first answer. */
 let isServer = false;
 
 /** @param {AbortSignal} signal @returns {Promise<DevNode[]>} empty unless the cluster is that of `quorate dev` */
@@ -33,7 +33,7 @@ function curl(method, name) {
   return `curl ${location.origin}${PATH}${method} -d '${JSON.stringify({ name })}'`;
 }
 
-/** @param {Overview} overview @param {string} name @param {DevNode[]} others those that keep running */
+/** @param {Overview} overview @param {string} name @param {DevNode[]} others the nodes that keep running */
 function stop(overview, name, others) {
   const node = overview.nodes.find((each) => each.name === name);
   const successor = node?.id === overview.self && overview.nodes.find((each) => each.name === others[0].name);
@@ -69,7 +69,11 @@ function start(name) {
   });
 }
 
-/** The last running node has no button, because it serves the page. @param {Overview} overview @param {DevNode[]} all @param {string} name */
+/**
+ * The button that stops or starts a node. The last running node has none, because it serves the page.
+ *
+ * @param {Overview} overview @param {DevNode[]} all @param {string} name
+ */
 export function devButton(overview, all, name) {
   const state = all.find((each) => each.name === name)?.state;
   const others = all.filter((each) => each.name !== name && each.state === 'RUNNING');

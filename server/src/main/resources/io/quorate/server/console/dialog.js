@@ -9,7 +9,7 @@ import { commandBlock, submitting, valueOf } from './widgets.js';
  *
  * @typedef {object} Field
  * @property {string} label
- * @property {{ value: string, text: string }[]} [options] without them, the user types a text
+ * @property {{ value: string, text: string }[]} [options] the choices; without them, the user types a text
  * @property {object} [attributes] of the input element
  *
  * @typedef {object} Action
@@ -23,7 +23,7 @@ import { commandBlock, submitting, valueOf } from './widgets.js';
  *   what has happened, or to undefined if the page shows that
  */
 
-/** More fields stand in two columns, if there is room. */
+/** A dialog with more fields than this shows them in two columns, if there is room. */
 const FEW_FIELDS = 4;
 
 /** @typedef {{ action: Action, close: () => void, closed: AbortSignal }} ConfirmationProps */
@@ -95,7 +95,11 @@ export function equivalent(command) {
     : [h('p', { class: 'hint' }, 'The same on the command line:'), commandBlock(command)];
 }
 
-/** The action stays as it was shown, even if the page behind the dialog changes. @param {Action} action */
+/**
+ * Asks the user to confirm an action. The action stays as it was shown, even if the page behind the dialog changes.
+ *
+ * @param {Action} action
+ */
 export function confirm(action) {
   const dialog = document.body.appendChild(document.createElement('dialog'));
   const closed = new AbortController();

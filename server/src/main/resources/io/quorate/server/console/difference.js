@@ -6,12 +6,12 @@ import { indented } from './json.js';
 
 /** @typedef {{ sign: ' ' | '-' | '+', text: string, other?: string }} Line `other` is the line that it replaces, or is replaced by */
 
-/** With more pairs of lines, the changed part is shown as replaced as a whole. */
+/** If there are more pairs of lines than this to compare, the whole changed part is shown as replaced. */
 const MOST_PAIRS = 1_000_000;
 const MOST_LINES = 100;
 const CONTEXT = 2;
 
-/** Of a longer line, only a part is shown. It begins LEAD characters before the first change. */
+/** A line longer than this is shown only in part. That part begins LEAD characters before the first change. */
 const WIDTH = 300;
 const LEAD = 60;
 const LONGEST_WORD = 20;
@@ -24,7 +24,7 @@ function marked(sign, texts) {
   return texts.map((text) => ({ sign, text }));
 }
 
-/** Keeps a longest common subsequence. @param {string[]} old @param {string[]} now */
+/** Aligns two lists of lines along a longest common subsequence. @param {string[]} old @param {string[]} now */
 function align(old, now) {
   if (old.length * now.length > MOST_PAIRS) return [...marked('-', old), ...marked('+', now)];
   const common = Array.from({ length: old.length + 1 }, () => new Uint16Array(now.length + 1));
@@ -117,7 +117,7 @@ function excerpt({ text, other }, isText) {
   ];
 }
 
-/** @param {Line[]} lines @param {boolean} isText otherwise the lines are bytes */
+/** @param {Line[]} lines @param {boolean} isText whether the lines are text and not bytes */
 function draw(lines, isText) {
   return h('pre', { class: 'difference', tabIndex: 0 },
     lines.slice(0, MOST_LINES).map((line) =>
@@ -125,7 +125,11 @@ function draw(lines, isText) {
     lines.length > MOST_LINES && h('span', null, `⋯ and ${lines.length - MOST_LINES} more lines`));
 }
 
-/** JSON is indented, unless that hides the change. @param {string | undefined} old @param {string | undefined} now */
+/**
+ * Prepares two values for comparison: JSON is indented, unless that hides the change.
+ *
+ * @param {string | undefined} old @param {string | undefined} now
+ */
 function comparable(old, now) {
   const both = [old, now].map((text) => text && indented(text));
   return both.includes(undefined) || both[0] === both[1] ? [old, now] : both;
@@ -146,7 +150,7 @@ export function difference(before, after) {
   }), isText);
 }
 
-/** A value whose earlier version is not known. @param {string} bytes */
+/** Shows a value whose earlier version is not known. @param {string} bytes */
 export function withoutDifference(bytes) {
   const text = toText(bytes);
   return draw(marked(' ', (text === undefined ? bytes : indented(text) ?? text).split('\n')), text !== undefined);

@@ -1,4 +1,4 @@
-// The round trips between the zones, and what a write takes from each.
+// The round trips between the zones, and how long a write takes from each zone.
 
 import { h } from './lib/preact.js';
 import { zoneName } from './placement.js';
@@ -6,7 +6,9 @@ import { badge, table } from './widgets.js';
 
 /** @typedef {import('./placement.js').ZoneDistances} ZoneDistances */
 
-/** The pauses of a busy host can make nodes in one room seem a few milliseconds apart. */
+/**
+ * The threshold for calling zones far apart. The pauses of a busy host can make nodes in one room seem a few milliseconds apart.
+ */
 const NOTABLE_MICROS = 10_000;
 
 /** @param {ZoneDistances[]} zones */

@@ -1,6 +1,6 @@
 // Saves files in the browser's folder for downloads.
 
-/** The browser reads the content after the click. */
+/** How long a download's content is kept, because the browser reads it only after the click. */
 const KEEP_MILLIS = 60_000;
 
 const BLOCK = 512;
@@ -31,7 +31,7 @@ function tarEntry(folder, name, content) {
   write(100, [0o600, 0, 0].map((field) => octal(field, 7)).join('\0')); // mode, user and group
   write(124, octal(content.size, 11));
   write(136, octal(Math.floor(Date.now() / 1000), 11));
-  write(148, ' '.repeat(8)); // the checksum counts itself as spaces
+  write(148, ' '.repeat(8)); // the checksum field counts as spaces in the sum
   write(156, '0'); // a regular file
   write(257, 'ustar\x0000');
   write(345, folder);

@@ -21,7 +21,7 @@ import { button, code, submitting, valueOf } from './widgets.js';
  * @property {boolean} isDeletion
  */
 
-/** A longer value is shown in full only on request, because the browser takes seconds to lay it out. */
+/** A value longer than this is shown in full only on request, because the browser takes seconds to lay it out. */
 const SHOWN_CHARACTERS = 10_000;
 
 /** @type {Map<string, Draft>} the edits that are neither saved nor cancelled, by group and key */
@@ -37,7 +37,7 @@ function versionIn(header, found) {
 }
 
 /**
- * A group that is created again repeats revisions, but has another number.
+ * Whether two versions of a key are the same. A group that is created again repeats revisions, but has a different number.
  *
  * @param {KeyValue | undefined} one @param {KeyValue | undefined} other
  */
@@ -88,7 +88,7 @@ class Value extends Component {
   }
 }
 
-/** @param {string} bytes @param {import('./widgets.js').Children} [facts] the line above them */
+/** @param {string} bytes @param {import('./widgets.js').Children} [facts] the line shown above the bytes */
 export function bytesView(bytes, facts = `${size(bytes.length)}.`) {
   const text = toText(bytes);
   return [
@@ -110,13 +110,13 @@ function valueView(kv) {
 
 /** @extends {Live<EditorProps>} */
 export class Editor extends Live {
-  /** Those of the user who opened this editor, even if a write ends after another has logged in. */
+  /** The drafts of the user who opened this editor, even if a write ends after another user has logged in. */
   drafts = drafts;
   id = JSON.stringify([this.props.group, this.props.path]);
   draft = this.drafts.get(this.id);
   /** @type {KeyValue | undefined} the last version that was seen, also after a deletion */
   last;
-  /** @type {import('./widgets.js').Children} that of `last`, drawn once because it can be large */
+  /** @type {import('./widgets.js').Children} the view of `last`, drawn once because it can be large */
   view;
   message = this.draft ? 'This is your earlier edit. It is not saved yet.' : '';
   isSaving = false;
@@ -231,7 +231,7 @@ export class Editor extends Live {
       h('div', { class: 'row' },
         h('button', { type: 'submit', class: 'primary' }, draft.isDeletion ? 'Delete key' : 'Save'),
         h('button', { type: 'button', class: 'cancel', onClick: () => this.edit(undefined) }, 'Cancel')),
-      // Below the buttons, so that it does not appear under a click that was meant for them.
+      // The conflict notice goes below the buttons, so that it does not appear under a click that was meant for them.
       !this.isSaving && !isSame(kv, draft.base) && this.conflict(draft, kv));
   }
 

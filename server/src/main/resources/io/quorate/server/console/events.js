@@ -7,7 +7,7 @@ import { PagedTable, empty, twoLines } from './widgets.js';
 
 /** @typedef {import('./overview.js').LeaderEvent} LeaderEvent */
 
-/** What to do about a reason. @type {Record<string, string>} */
+/** Advice for the operator, by the reason for a change of leader. @type {Record<string, string>} */
 const ADVICE = {
   ELECTION_TIMEOUT: 'Check that node and the network. If it was only slow, raise --election-timeout.',
   CONNECTION_LOST: 'Check that node, unless you stopped it.',

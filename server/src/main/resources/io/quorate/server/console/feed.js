@@ -9,7 +9,7 @@ import { DENIED_MILLIS } from './live.js';
 export const KEPT = 12;
 const RETRY_MILLIS = 2000;
 
-/** With more characters in a second, the feed pauses, so that the page stays usable. */
+/** The feed pauses if it receives more characters than this in a second, so that the page stays usable. */
 const BUDGET = 4_000_000;
 
 export class Feed {
@@ -38,7 +38,7 @@ export class Feed {
       const ended = new AbortController();
       const signal = AbortSignal.any([ended.signal, this.#stopped.signal]);
       document.addEventListener('visibilitychange', () => ended.abort(), { signal });
-      // The list beside the feed meets the same errors, and shows them.
+      // The list beside the feed gets the same errors, and shows them.
       if (!document.hidden && !session.needsLogin) await this.#watch(signal).catch((error) => this.#onError(error));
       ended.abort();
       this.hasGaps ||= this.isLive;

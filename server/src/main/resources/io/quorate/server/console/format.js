@@ -51,7 +51,7 @@ export function sentence(error) {
   return `${/^[a-z]+\b(?![-.])/.test(text) ? text[0].toUpperCase() + text.slice(1) : text}.`;
 }
 
-/** The error of a write, which may have taken effect nevertheless. @param {unknown} error */
+/** Describes the error of a write, which may have taken effect nevertheless. @param {unknown} error */
 export function writeFailure(error) {
   const text = sentence(error);
   if (hasCode(error, Code.NO_ANSWER, Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED)) {
@@ -69,7 +69,7 @@ function quoted(word) {
 /**
  * A command for a POSIX shell, with the options that reach this cluster.
  *
- * @param {string[]} words those after `--` are arguments, which may begin with a dash
+ * @param {string[]} words the words after `--` are arguments, which may begin with a dash
  * @param {string} [group] @param {string[]} [urls]
  */
 export function commandAt(words, group = 'default', urls = session.endpoints) {

@@ -13,7 +13,7 @@ import { href } from './route.js';
  * @typedef {keyof typeof MARKS} Mark
  */
 
-/** With more nodes, the columns are narrow, and their texts run upwards. */
+/** With more nodes than this, the columns are narrow, and their texts run upwards. */
 const MOST_WIDE_COLUMNS = 10;
 
 /** Each mark has a shape or a sign of its own, and not only a colour. */

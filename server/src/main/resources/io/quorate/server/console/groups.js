@@ -16,10 +16,10 @@ import { PagedTable, badge, button, empty, meter, twoLines, valueOf } from './wi
  * @typedef {keyof typeof ORDERS} Order
  */
 
-/** With more groups, the table can be filtered and sorted. */
+/** With more groups than this, the table can be filtered and sorted. */
 const FEW_GROUPS = 5;
 
-/** The groups come sorted by name. */
+/** The comparators for sorting the table. The groups arrive sorted by name already. */
 const ORDERS = {
   name: () => 0,
   calls: (/** @type {Group} */ a, /** @type {Group} */ b) => b.calls - a.calls,
@@ -114,7 +114,7 @@ export class GroupTable extends Component {
         replicasOf(overview, group),
         group.leader_node_id ? nameOf(overview, group.leader_node_id) : badge('bad', 'none'),
         lagsOf(overview, group),
-        // A group without a replica here has no revision unless a voter has answered.
+        // A group without a replica on this node has no revision unless a voter has answered.
         ...(group.revision ? [group.revision, sizeAndQuota(group)] : ['unknown', 'unknown']),
         callsOf(group),
         isRoot && actionsFor(overview, group),

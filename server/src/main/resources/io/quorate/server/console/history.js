@@ -34,7 +34,7 @@ export class History extends Component {
     if (!this.error && this.versions[0]?.mod_revision !== this.props.latest.mod_revision) this.load();
   }
 
-  /** @param {KeyValue} kv @returns {Promise<KeyValue | undefined>} undefined if it is compacted */
+  /** @param {KeyValue} kv @returns {Promise<KeyValue | undefined>} the previous version; undefined if it is compacted */
   async before({ key, mod_revision }) {
     const known = this.versions.findIndex((each) => each.mod_revision === mod_revision);
     if (known >= 0 && this.versions[known + 1]) return this.versions[known + 1];

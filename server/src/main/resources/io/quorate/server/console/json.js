@@ -3,7 +3,7 @@
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g;
 const MOST_CHARACTERS = 500_000;
 
-/** Deeper levels are not indented further, so that the result stays small. */
+/** Levels deeper than this are not indented further, so that the result stays small. */
 const MOST_LEVELS = 16;
 
 /** @param {string} text */
@@ -16,7 +16,7 @@ function isJson(text) {
   }
 }
 
-/** @param {string} text @returns {string | undefined} undefined unless it is an object or an array */
+/** @param {string} text @returns {string | undefined} undefined unless the text is a JSON object or an array */
 export function indented(text) {
   if (text.length > MOST_CHARACTERS || !/^\s*[{[]/.test(text) || !isJson(text)) return undefined;
   let level = 0;

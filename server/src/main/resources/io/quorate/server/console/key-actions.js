@@ -9,7 +9,7 @@ import { charactersOf, scan } from './scan.js';
 
 /** @typedef {import('./api.js').KeyValue} KeyValue */
 
-/** The browser holds the whole export before it saves the file. */
+/** The limits of an export. The browser holds the whole export before it saves the file. */
 const MOST_EXPORTED = { keys: 100_000, bytes: 50 * 2 ** 20 };
 
 /** @param {string} prefix */
@@ -78,7 +78,7 @@ export function exportKeys(group, prefix) {
  *
  * @param {string} group @param {KeyValue} earlier
  * @param {KeyValue | undefined} current undefined if the key is deleted
- * @param {number | undefined} groupNumber tells the group from a later one with its name
+ * @param {number | undefined} groupNumber distinguishes the group from a later one with the same name
  */
 export function restoreVersion(group, earlier, current, groupNumber) {
   const { key, value, version, mod_revision } = earlier;

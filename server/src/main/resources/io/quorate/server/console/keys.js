@@ -19,7 +19,7 @@ import { badge, button, code, empty, pager, section, submitting, table, valueOf 
 
 const REDRAW_MILLIS = 500;
 
-/** @param {Route} route @param {boolean} [isTree] whether the first slash is the top */
+/** @param {Route} route @param {boolean} [isTree] whether the group is a tree, whose root is the first slash */
 export function breadcrumbs({ view, group, prefix }, isTree = false) {
   const top = isTree ? '/' : '';
   const parts = prefix.slice(top.length).match(/[^/]*\/|[^/]+/g) ?? [];

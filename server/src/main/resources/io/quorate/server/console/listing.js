@@ -15,7 +15,7 @@ import { below, bytesOf, endOf } from './bytes.js';
 const PAGE = 25;
 const BATCH = 100;
 
-/** The batch after a large folder, because the next one is probably large too. */
+/** The small batch size used after a large folder, because the next folder is probably large too. */
 const PROBE = 4;
 
 /**

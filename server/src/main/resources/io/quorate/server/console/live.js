@@ -1,4 +1,4 @@
-// Data that are loaded again and again, and that know whether they are current.
+// Polls that reload data periodically, and track whether the data are current.
 
 import { Component, h } from './lib/preact.js';
 import { Code, hasCode, isRefusal, session } from './api.js';
@@ -105,7 +105,7 @@ export class Live extends Component {
   }
 
   /**
-   * Protects data that are loaded only once.
+   * Keeps checking the user's right to data that are loaded only once, and calls `forget` if the check is refused.
    *
    * @param {(signal: AbortSignal) => Promise<unknown> | false} check a cheap call that needs the same right; false without data
    * @param {(refusal: unknown) => void} forget

@@ -22,7 +22,11 @@ function shareOf(group) {
   return mostlyWaits(group) ? badge('warn', share) : share;
 }
 
-/** Shows nothing unless a group has local reads, or could gain from them. @param {import('./live.js').Poll<import('./overview.js').Overview>} overview */
+/**
+ * The section on local reads. It is hidden unless a group has local reads, or could gain from them.
+ *
+ * @param {import('./live.js').Poll<import('./overview.js').Overview>} overview
+ */
 export function localReadsSection(overview) {
   const groups = overview.data?.groups ?? [];
   const waiting = groups.filter(mostlyWaits).map((group) => group.name);

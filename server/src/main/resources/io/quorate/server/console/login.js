@@ -1,4 +1,4 @@
-// The form for a cluster with users.
+// The login form, for a cluster with authentication.
 
 import { Component, h } from './lib/preact.js';
 import { Code, diagnose, hasCode, logIn } from './api.js';

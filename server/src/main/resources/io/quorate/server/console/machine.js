@@ -20,17 +20,25 @@ import { PagedTable, badge, code, empty, section, table, twoLines } from './widg
 const PREFIX = 'quorate/machine/';
 const COPIES = `${PREFIX}copies/`;
 
-/** Each line of a value has a name, a space and a text. @param {import('./api.js').KeyValue | undefined} kv @returns {Fields} */
+/**
+ * Parses a value into fields. Each line has a name, a space and a text.
+ *
+ * @param {import('./api.js').KeyValue | undefined} kv @returns {Fields}
+ */
 function fieldsOf(kv) {
   return new Map(Array.from(bytesOf(kv?.value).matchAll(/^(\S+) (.*)$/gm), ([, name, text]) => [name, text]));
 }
 
-/** 0 if the field is unreadable. @param {Fields} fields @param {string} name */
+/** The number in a field; 0 if the field is unreadable. @param {Fields} fields @param {string} name */
 function numberIn(fields, name) {
   return Number(/^0*\d{1,15}$/.exec(fields.get(name) ?? '')?.[0] ?? 0);
 }
 
-/** The commands of the log. It is not exact if no copy has reported the latest ones. @param {Machine} machine */
+/**
+ * The number of commands in the log. The number is not exact if no copy has reported the latest ones.
+ *
+ * @param {Machine} machine
+ */
 function positionOf({ head, report, bundles }) {
   const latest = numberIn(report, 'bundles') > numberIn(head, 'bundles') ? report : head;
   return { commands: numberIn(latest, 'position'), isExact: numberIn(latest, 'bundles') >= bundles };
@@ -45,7 +53,7 @@ function facts(machine) {
     key: 'machine',
     cells: [
       code(shortened(head.get('type') ?? '')),
-      // Without a copy, only the log knows whether the version has risen since the snapshot.
+      // If no copy is running, only the log shows whether the version has risen since the snapshot.
       copies.length ? Math.max(saved, Math.min(...copies.map(({ fields }) => numberIn(fields, 'version')))) : `${saved} or higher`,
       counted(commands, 'command') + (isExact ? '' : ' or more'),
       numberIn(head, 'bundles') === 0
@@ -55,7 +63,12 @@ function facts(machine) {
   }]);
 }
 
-/** A copy reports its position only while it lags. Nothing is known about a copy whose key names no host. @param {Machine} machine */
+/**
+ * The table of the machine's running copies. A copy reports its position only while it lags. Nothing is known about a copy whose
+ * key names no host.
+ *
+ * @param {Machine} machine
+ */
 function copyTable(machine) {
   if (machine.copies.length === 0) return empty('No copy is running.');
   const { commands } = positionOf(machine);
@@ -73,7 +86,11 @@ function copyTable(machine) {
 
 /** @typedef {{ group: string }} MachineSectionProps */
 
-/** It shows nothing unless the group has a machine that the user may read. @extends {Live<MachineSectionProps>} */
+/**
+ * The section on a group's state machine. It is hidden unless the group has a machine that the user may read.
+ *
+ * @extends {Live<MachineSectionProps>}
+ */
 export class MachineSection extends Live {
   machine = this.poll(3000, async (signal) => {
     const options = { group: this.props.group, signal };

@@ -34,7 +34,7 @@ export class Matches extends Live {
   stopped = new AbortController();
 
   componentDidMount() {
-    // A transaction needs the rights for both its branches, but this one runs neither.
+    // A transaction needs the rights for both its branches, but this permission check reads no keys.
     const check = { failure: [{ request_range: below(this.folder) }] };
     this.guard((signal) => this.searched > 0 && txn(check, { group: this.props.route.group, signal }), (error) => this.fail(error));
     super.componentDidMount();
@@ -72,7 +72,11 @@ export class Matches extends Live {
     this.forceUpdate();
   }
 
-  /** The list beside the matches has the keys with the prefix. @param {import('./api.js').KeyValue[]} kvs @param {number} left */
+  /**
+   * Collects the matches in a batch. Skips the keys with the prefix, which the list beside the matches shows.
+   *
+   * @param {import('./api.js').KeyValue[]} kvs @param {number} left
+   */
   take(kvs, left) {
     const part = caseFolded(this.part);
     this.left = left + kvs.length;

@@ -16,7 +16,7 @@ import { PagedTable, badge, button, code, meter, twoLines } from './widgets.js';
  * @typedef {import('./activity.js').Report} Report
  */
 
-/** The warning of Health about a node, as a word. @param {Node} node @param {string[]} warnings */
+/** One word that sums up the health warning about a node. @param {Node} node @param {string[]} warnings */
 function sicknessOf({ name }, warnings) {
   if (warnings.some((warning) => warning.startsWith(`${name} is slow`))) return 'slow';
   return warnings.some((warning) => warning.startsWith(`${name} has no link to`)) ? 'lacks a link' : undefined;
@@ -31,7 +31,7 @@ function lagOf({ nodes }, { has_reported, lags = [] }, isSlow) {
   return isSlow ? twoLines('0 entries', 'but answers late') : 'none';
 }
 
-/** The role in the groups that the user may see. @param {Overview} overview @param {Node} node */
+/** A node's role in the groups that the user may see. @param {Overview} overview @param {Node} node */
 function roleOf({ groups }, { id }) {
   const led = groups.filter((group) => group.leader_node_id === id);
   if (led.length > 0) {
@@ -63,7 +63,7 @@ function resourcesOf(report, member) {
   ];
 }
 
-/** Only a node that does not answer can be replaced. @param {Node} node @param {Member} member */
+/** The action buttons of a node. Only a node that does not answer can be replaced. @param {Node} node @param {Member} member */
 function actionsFor(node, member) {
   return [
     member.is_drained
@@ -74,13 +74,13 @@ function actionsFor(node, member) {
 }
 
 /**
- * An owner sees only the nodes of its home, and not their resources.
+ * The table of the nodes. The owner of a group sees only that group's nodes, and not their resources.
  *
  * @param {Overview} overview
  * @param {Map<string, Report>} reports
  * @param {Changes | undefined} changes only the role root gets them. They also have the versions of nodes that do not report
  * @param {import('./dev.js').DevNode[]} devNodes
- * @param {string[]} warnings those of this node
+ * @param {string[]} warnings the warnings of the node that serves the page
  */
 export function nodeTable(overview, reports, changes, devNodes, warnings) {
   const isOwner = !changes && homeOf(overview) !== undefined;

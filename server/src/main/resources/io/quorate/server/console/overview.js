@@ -1,4 +1,4 @@
-// What the node knows about the cluster. It answers this without a quorum.
+// What the node knows about the cluster. The node answers these calls without a quorum.
 
 import { call, diagnose, session } from './api.js';
 import { byName, hex } from './format.js';

@@ -1,4 +1,4 @@
-// Which nodes have the replicas of which groups. The node answers this without a quorum, and only to the role root.
+// Which nodes have the replicas of which groups. The node answers this call without a quorum, and only to the role root.
 
 import { call } from './api.js';
 import { visibleName } from './bytes.js';
@@ -23,11 +23,11 @@ import { byName, duration, hex } from './format.js';
  *
  * @typedef {object} Changes
  * @property {(NodeState & { name: string, zone: string })[]} nodes by zone and name
- * @property {{ group: string, description: string }[]} groups those that have not reached their plan
+ * @property {{ group: string, description: string }[]} groups the groups that have not reached their plan
  * @property {{ group: string, description: string, reason?: string }[]} waiting the groups whose move cannot begin
- * @property {ZoneDistances[]} distances empty while all nodes are near each other. The writes are those to `default`
+ * @property {ZoneDistances[]} distances empty while all nodes are near each other. The write times are for `default`
  * @property {number} groupCount
- * @property {string[]} withoutQuorum the groups whose voters that are up are no quorum
+ * @property {string[]} withoutQuorum the groups with too few voters up for a quorum
  * @property {string[]} lackingReplica the other groups with a voter that is down, or has stopped following
  * @property {Map<string, Placed>} placed by name, `default` first. Empty unless the cluster uses placement or zones
  */
@@ -58,7 +58,7 @@ export async function loadChanges(signal) {
     .sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
   return {
     nodes: nodes.map((node) => ({ ...node, name: node.name ?? hex(node.id), zone: node.zone ?? '' }))
-      // The collator takes "a1" and "a01" for equal, but the nodes of a zone must stay together.
+      // The collator treats "a1" and "a01" as equal, but the nodes of a zone must stay together.
       .sort((a, b) => byName(a.zone, b.zone) || a.zone.localeCompare(b.zone) || byName(a.name, b.name)),
     groups,
     waiting,

@@ -9,10 +9,14 @@ import { size } from './format.js';
 const SHOWN_BYTES = 120;
 const AT_ONCE = 3;
 
-/** One load reads no further value after this many bytes. The next one continues. */
+/** A load stops reading values after this many bytes. The next load continues from there. */
 const BUDGET = 2_000_000;
 
-/** One line, in which a sign stands for each line break with its indentation. @param {string} bytes */
+/**
+ * The beginning of a value as one line, in which a sign stands for each line break with its indentation.
+ *
+ * @param {string} bytes
+ */
 function beginningOf(bytes) {
   const start = bytes.slice(0, byteBoundary(bytes, SHOWN_BYTES));
   const text = toText(start);
@@ -21,7 +25,7 @@ function beginningOf(bytes) {
   return { text: line + (start.length < bytes.length ? '…' : ''), isEscaped };
 }
 
-/** @param {import('./api.js').KeyValue} kv @param {number | undefined} group its number */
+/** @param {import('./api.js').KeyValue} kv @param {number | undefined} group the group's number */
 function versionOf(kv, group) {
   return `${group} ${kv.mod_revision}`;
 }

@@ -12,13 +12,13 @@ import { fateOf, zoneName, zonesOf } from './placement.js';
  *   the console offers to measure the `fullGroup`
  */
 
-/** A smaller lag can come from the different times at which the nodes report. */
+/** The threshold for reporting a lag. A smaller lag can come from the different times at which the nodes report. */
 const NOTABLE_LAG = 5000;
 
-/** quorate move follow reports every few seconds. */
+/** A move counts as silent after this long. `quorate move follow` reports every few seconds. */
 const SILENT_MOVE_MILLIS = 30_000;
 
-/** A group or a disk that is fuller gets a warning. */
+/** A group or a disk that is fuller than this fraction gets a warning. */
 const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
 
 export const REGAIN_QUORUM = 'Start the nodes that are down, or repair the network. If their data are lost, see'
@@ -176,7 +176,11 @@ function ofSpace(overview, reports) {
   ];
 }
 
-/** The silent voters of `default`, the number of the others, and their majority. @param {Overview} overview */
+/**
+ * The names of the unreachable voters of `default`, the number of reachable voters, and the size of a majority.
+ *
+ * @param {Overview} overview
+ */
 export function quorumOf({ nodes, groups }) {
   const ofDefault = groups.find((group) => group.name === 'default');
   const voters = nodes.filter((node) => ofDefault?.voters.includes(node.id) ?? !node.isLearner);
@@ -185,7 +189,7 @@ export function quorumOf({ nodes, groups }) {
 }
 
 /**
- * Without a majority, this node cannot tell which others are down, and no member can be replaced.
+ * The problems of the nodes. Without a majority, this node cannot tell which other nodes are down, and no member can be replaced.
  *
  * @param {Overview} overview @param {Changes | undefined} changes @param {boolean} isInDev @returns {Problem[]}
  */
@@ -246,7 +250,11 @@ function ofPlacement({ nodes }, changes) {
   ];
 }
 
-/** A replica can be missing although its node is up. @param {Changes} changes @returns {Problem[]} */
+/**
+ * The problem of missing replicas. A replica can be missing although its node is up.
+ *
+ * @param {Changes} changes @returns {Problem[]}
+ */
 function ofReplicas({ nodes, lackingReplica }) {
   return lackingReplica.length === 0 || nodes.some((node) => !node.is_up) ? [] : [{
     level: 'warn',

@@ -15,7 +15,7 @@ export const LOCKS = 'quorate/lock/';
 export const ELECTIONS = 'quorate/election/';
 export const PAGE = 10;
 
-/** A transaction can take a read lock from this many holders. */
+/** The most keys that are read of a queue. One transaction can remove this many holders of a read lock. */
 const MOST_KEYS = 128;
 
 /** @param {string} id @param {boolean} keys @param {Options} options @returns {Promise<Lease>} */

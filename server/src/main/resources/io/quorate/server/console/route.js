@@ -52,7 +52,7 @@ export function forgetPlace() {
 }
 
 /**
- * Marks this entry of the browser's history as the user's. If it was another user's, its place is dropped.
+ * Marks this entry of the browser's history as the user's. If it was another user's, its group, prefix and key are dropped.
  *
  * @param {string} user
  */

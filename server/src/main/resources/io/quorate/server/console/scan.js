@@ -13,7 +13,7 @@ export function charactersOf(kvs) {
 }
 
 /**
- * All batches are read at the revision of the first one.
+ * Yields the keys in batches. All batches are read at the revision of the first one.
  *
  * @param {string} prefix @param {string} from the first key @param {boolean} isKeysOnly
  * @param {import('./api.js').Options} options

@@ -1,4 +1,4 @@
-// The largest prefixes of a group. The node reads all names for them, so they load only on request.
+// The largest prefixes of a group. The node must read all key names to measure them, so they load only on request.
 
 import { h } from './lib/preact.js';
 import { Code, call, confirmAdministrator, hasCode, isRefusal } from './api.js';
@@ -30,7 +30,8 @@ function bytesIn({ live_bytes = '0', history_bytes = '0' }) {
 }
 
 /**
- * What the rows leave out, such as many small keys without a slash. Only a prefix that ends with a slash contains other rows.
+ * The part of the total that the rows leave out, such as many small keys without a slash. Only a prefix that ends with a slash
+ * contains other rows.
  * @param {Size} total @param {Size[]} rows @returns {Size}
  */
 function rest(total, rows) {

@@ -18,7 +18,7 @@ import { childrenOf, sessionOf, znodeAt } from './znodes.js';
  * @typedef {import('./znodes.js').Znode} Znode
  */
 
-/** In the order of their bits. */
+/** The names of ZooKeeper's permissions, in the order of their bits. */
 const PERMISSIONS = ['read', 'write', 'create', 'delete', 'admin'];
 
 const NEEDS_GROUP = 'That needs read permission for the whole group.';
@@ -48,7 +48,7 @@ function lifetimeOf({ kind, lifetime }, session) {
   return kind === 'TTL' ? `TTL of ${span(lifetime)}. It is deleted that long after its mtime, if it has no child.` : 'Persistent.';
 }
 
-/** The fields have the names that zkCli prints. @param {Znode} znode */
+/** Shows a znode's Stat. The fields have the names that zkCli prints. @param {Znode} znode */
 function statOf(znode) {
   const fields = {
     cZxid: hexadecimal(znode.czxid),
@@ -81,7 +81,11 @@ function aclOf({ acl }) {
 
 /** @typedef {{ group: string, path: string }} DetailsProps */
 
-/** Its data load apart from its Stat, because a user may have the right to only them. @extends {Live<DetailsProps>} */
+/**
+ * The details of a znode. Its data and its Stat load separately, because a user may be allowed to read only the data.
+ *
+ * @extends {Live<DetailsProps>}
+ */
 class Details extends Live {
   /** The data are loaded and drawn once for each version, because they can be large. */
   drawn = { version: '', view: /** @type {import('./widgets.js').Children} */ (null) };

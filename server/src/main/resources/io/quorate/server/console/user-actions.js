@@ -29,7 +29,7 @@ function scopeOf(tenant) {
   return tenant ? `the group ${tenant}` : 'all groups';
 }
 
-/** @param {string | undefined} tenant that of the viewer */
+/** @param {string | undefined} tenant the tenant of the logged-in user */
 export function addUser(tenant) {
   confirm({
     title: 'Add a user',
@@ -37,7 +37,7 @@ export function addUser(tenant) {
       + (tenant ? `It logs in as NAME@${tenant}.` : 'With a name such as app@shop, it belongs to the tenant of the group shop.'),
     verb: 'Add user',
     fields: { name: NAME, password: PASSWORD },
-    // Without the option, the command takes the text after a colon as the password.
+    // Without --new-user-password, the command takes the text after a colon as the password.
     command: ({ name }) => command(['user', 'add', ...(name.includes(':') ? ['--new-user-password=PASSWORD'] : [])], [name || 'NAME']),
     run: ({ name, password }) => change('user/add', { name, password }),
   });
@@ -66,7 +66,7 @@ export function deleteUser(name, home) {
   });
 }
 
-/** @param {string} user @param {string[]} roles @param {string | undefined} tenant that of the user */
+/** @param {string} user @param {string[]} roles @param {string | undefined} tenant the user's tenant */
 export function grantRole(user, roles, tenant) {
   confirm({
     title: `Grant a role to ${visibleName(user)}`,
@@ -100,7 +100,7 @@ export function addRole() {
   });
 }
 
-/** @param {string} role @param {string | undefined} tenant that of the role */
+/** @param {string} role @param {string | undefined} tenant the role's tenant */
 export function deleteRole(role, tenant) {
   confirm({
     title: `Delete the role ${visibleName(role)}`,
@@ -132,7 +132,7 @@ export function grantPermission(role, group) {
   });
 }
 
-/** The keys of a permission, for people and for a command. @param {Permission} permission */
+/** The keys of a permission, as readable text and as the arguments of a command. @param {Permission} permission */
 export function keysOf(permission) {
   const [key, end] = [bytesOf(permission.key), bytesOf(permission.range_end)];
   const name = shortened(key);

@@ -84,7 +84,7 @@ export class UsersView extends Live {
     return { names, page, pager: () => numberedPager(first, PAGE, names.length, move) };
   }
 
-  /** Authentication needs the user root with the role root. @param {string} name */
+  /** Whether a user or role must be kept: authentication needs the user root with the role root. @param {string} name */
   mustStay(name) {
     return name === ROOT && !this.props.home && Boolean(this.status.data?.enabled);
   }
@@ -94,7 +94,7 @@ export class UsersView extends Live {
     const home = this.props.groups.find((group) => group.settings?.owner === name)?.name;
     const tenant = this.tenantOf(name);
     const root = this.rootOf(tenant);
-    // The role root can be granted without being added. It comes last, so that it is no default.
+    // The role root can be granted without being added. It comes last, so that it is not the default choice.
     const others = [...(this.roles.data?.names ?? []).filter((role) => role !== root && this.tenantOf(role) === tenant), root]
       .filter((role) => !roles.includes(role));
     const isOwnOwner = Boolean(home && this.props.home);
@@ -109,7 +109,7 @@ export class UsersView extends Live {
         home ? h('span', null, 'owner of ', h('a', { href: href({ view: 'keys', group: home }) }, home)) : granted.length ? granted : 'none',
         [
           !home && others.length > 0 && button('Grant role…', () => actions.grantRole(name, others, tenant), `to ${name}`),
-          // Within a tenant, only the owner changes its password, and nobody deletes it.
+          // Within a tenant, only the owner may change the owner's password, and nobody may delete the owner.
           (!isOwnOwner || [name, ''].includes(session.user)) && button('Change password…', () => actions.changePassword(name), `of ${name}`),
           !isOwnOwner && !this.mustStay(name) && button('Delete…', () => actions.deleteUser(name, home), name),
         ],

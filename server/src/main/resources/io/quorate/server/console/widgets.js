@@ -20,7 +20,7 @@ export function code(text) {
   return h('code', null, text);
 }
 
-/** Its lines break between words, not at the dashes of options. @param {string} text */
+/** A block that shows a command. Its lines break between words, not at the dashes of options. @param {string} text */
 export function commandBlock(text) {
   return h('pre', { class: 'command' }, text.split(/(\s)/).map((word) => (word.startsWith('-') ? h('span', null, word) : word)));
 }
@@ -41,7 +41,7 @@ export function meter(value, max, text) {
   return h('span', { class: 'time' }, h('progress', { value, max, 'aria-hidden': true }), ` ${text}`);
 }
 
-/** @param {string} text @param {() => void} onClick @param {string} [subject] what it acts on, for screen readers */
+/** @param {string} text @param {() => void} onClick @param {string} [subject] what the button acts on, for screen readers */
 export function button(text, onClick, subject) {
   return h('button', { type: 'button', onClick, 'aria-label': subject && `${text} ${subject}` }, text);
 }
@@ -60,9 +60,9 @@ export function submitting(action) {
 }
 
 /**
- * On a narrow screen, each row becomes a block with the headings as labels.
+ * A table. On a narrow screen, each row becomes a block with the headings as labels.
  *
- * @param {string[]} headings an empty one is for buttons
+ * @param {string[]} headings an empty heading marks a column of buttons
  * @param {{ key: string, cells: Children[] }[]} rows
  */
 export function table(headings, rows) {
@@ -74,7 +74,7 @@ export function table(headings, rows) {
 }
 
 /**
- * Buttons for the pages of a list. They keep the focus when they reach its end.
+ * Buttons for the pages of a list. A button keeps the focus when the end of the list is reached.
  *
  * @param {string} text @param {(() => void) | false} previous @param {(() => void) | false} next
  */

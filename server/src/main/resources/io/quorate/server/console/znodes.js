@@ -34,7 +34,7 @@ class Reader {
     return this.raw(1).charCodeAt(0);
   }
 
-  /** Four bytes, the highest first. */
+  /** Reads a four-byte big-endian integer. */
   int() {
     return (this.byte() << 24) | (this.byte() << 16) | (this.byte() << 8) | this.byte();
   }
@@ -59,7 +59,11 @@ class Reader {
   }
 }
 
-/** `lifetime` is the session of an ephemeral, or the TTL in milliseconds. @param {import('./api.js').KeyValue} kv */
+/**
+ * Decodes a znode. `lifetime` is the session of an ephemeral, or the TTL in milliseconds.
+ *
+ * @param {import('./api.js').KeyValue} kv
+ */
 function znodeIn(kv) {
   const reader = new Reader(kv.value);
   const kind = KINDS[reader.byte()];
@@ -74,7 +78,11 @@ function znodeIn(kv) {
   };
 }
 
-/** The key with the Stat of a path. That of a folder is the prefix of its children's. @param {string} path */
+/**
+ * The key that holds the Stat of a path. For a path that ends with a slash, it is the prefix of the children's Stat keys.
+ *
+ * @param {string} path
+ */
 function statKey(path) {
   const folder = folderOf(path);
   return `stat${folder}/${path.slice(folder.length)}`;
@@ -109,7 +117,7 @@ export async function sessionOf(id, options) {
   if (!kvs) return undefined;
   const reader = new Reader(kvs[0].value);
   const timeoutMillis = reader.varint();
-  reader.raw(Number(reader.varint())); // the hash of its password
-  reader.varint(); // the number of its connection
+  reader.raw(Number(reader.varint())); // the hash of the session's password
+  reader.varint(); // the number of the session's connection
   return { timeoutMillis, ephemerals: reader.varint() };
 }
