@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /// But the node loop may be too busy for that, so the listeners also stop accepting at the limit.
 /// All event loops of client connections share this object.
 final class ConnectionLimit {
-  /// The minimum number of file descriptors that are reserved for storage, journal, other nodes and
-  /// the JVM itself.
+  /// The least number of file descriptors that are reserved for storage, journal, other nodes and
+  /// the JVM itself, unless that is more than half of the limit of open files.
   private static final long MIN_RESERVED = 640;
 
   /// If the limit of open files is high, it is divided by this number to get the reserve. A store

@@ -70,7 +70,7 @@ public final class LockHistory {
       }
     }
 
-    /// Records that the client has found its key missing, although it has not deleted it.
+    /// Records that the client was told that it has lost a lock which it has not released.
     ///
     /// @param isLeaseTrusted whether the key's lease must still be alive, so that the loss is too
     ///   early

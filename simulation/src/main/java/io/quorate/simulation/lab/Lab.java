@@ -32,8 +32,8 @@ public final class Lab {
     return run(setup, protocol, true);
   }
 
-  /// Runs a scene with its default setup, and continues even if an invariant is violated. With a
-  /// deliberately broken protocol, this shows what the violation does to the data.
+  /// Runs a scene with its default setup, and continues even if an invariant is violated. With
+  /// deliberately broken code (a mutant), this shows what the violation does to the data.
   public static Recording runUnchecked(Scene scene) {
     return run(Setup.of(scene), scene.protocols().getFirst(), false);
   }

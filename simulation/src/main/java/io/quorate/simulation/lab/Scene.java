@@ -33,8 +33,8 @@ public enum Scene {
   SWITCH("A switch of protocol", 3, 3_000),
   FREE("Free play", 3, 5_000);
 
-  /// A rule of a protocol that a scene explains by breaking it. The run of the deliberately broken
-  /// code (the mutant) is recorded in advance, so the product contains no broken code.
+  /// A rule that a scene explains by breaking it. The run of the deliberately broken code (the
+  /// mutant) is recorded in advance, so the product contains no broken code.
   ///
   /// @param mutant the id of the mutant that breaks the rule
   /// @param kept the title of the real run

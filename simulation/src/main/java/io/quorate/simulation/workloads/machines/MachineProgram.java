@@ -122,8 +122,8 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
     }
   }
 
-  /// Checks the reason why a copy has stopped. A copy may fail only to start during faults; a
-  /// running copy may stop only because its code is outdated.
+  /// Checks the reason why a copy has stopped. Outdated code may stop at any time. Any other copy
+  /// may fail only while it starts, and not with `DATA_LOSS` or `FAILED_PRECONDITION`.
   private void onStop(CallError why) {
     rethrowCause(why);
     var text = String.valueOf(why.status().getDescription());

@@ -12,7 +12,7 @@ public interface WriteObserver {
   /// Whether the observer may read the previous value of any key. A hint for ranges of keys.
   boolean needsPrevious();
 
-  /// Called after a write that has changed keys.
+  /// Called after a write that has created a revision, even if it changed no key.
   ///
   /// @param write valid only during the call
   void onWrite(WriteEvent write);

@@ -18,7 +18,7 @@ public record OpenChange(String key, long beganMillis, String owner) {
     return ByteString.copyFromUtf8(beganMillis + " " + owner);
   }
 
-  /// Parses the stored key of a [ChangeHold]. Returns nothing for a key that no cache has written.
+  /// Parses the value of a [ChangeHold]'s key. Returns nothing for a key that no cache has written.
   static Optional<OpenChange> of(KeyValue hold) {
     var parts = VALUE.matcher(hold.getValue().toStringUtf8());
     return parts.matches()
