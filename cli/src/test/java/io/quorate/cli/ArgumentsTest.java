@@ -26,7 +26,8 @@ class ArgumentsTest {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// How the JVM decodes both in the locale C.
+  /// A command line as the JVM decodes it in the locale C, where the non-ASCII bytes of a UTF-8 and
+  /// of a Latin-1 argument are lost.
   private static final String[] LOST = {"put", "k\ufffd\ufffdse", "k\ufffdse"};
 
   @Test

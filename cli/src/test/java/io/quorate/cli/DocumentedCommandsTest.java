@@ -19,11 +19,13 @@ import picocli.CommandLine;
 class DocumentedCommandsTest {
   private static final Path ROOT = Path.of("..");
 
-  /// A command at the start of a line or of inline code, up to its end or a sign of the shell.
+  /// Matches a `quorate` command at the start of a line or of inline code, up to the end of either
+  /// or to a shell metacharacter.
   private static final Pattern COMMAND =
       Pattern.compile("(?m)(?:^ *(?:\\$ )?|`|&& |\\| )(?:\\./|bin/)?quorate ([a-z-][^`#|&;\\n]*)");
 
-  /// Takes blocks of all languages, because the end of a skipped one would look like a start.
+  /// Matches inline code and fenced code blocks. It matches blocks of all languages, because the
+  /// closing fence of a skipped block would look like an opening fence.
   private static final Pattern CODE = Pattern.compile("(?s)```(\\w*)\n.*?```|`[^`\n]+`");
 
   private static final Pattern OPTION = Pattern.compile("--[a-z][a-z0-9-]*");

@@ -254,7 +254,7 @@ class MainTest {
     assertThat(ran.out).startsWith("quorate ").contains("etcd API");
   }
 
-  /// The last lines were printed but not flushed.
+  /// Guards against a help text whose last lines are printed but not flushed.
   @Test
   void helpListsAllServerFlags() {
     var out = new ByteArrayOutputStream();

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
-  /// Sends a byte on each accepted connection.
+  /// A handler that sends one byte on each accepted connection.
   @Sharable
   private static final class Greeter extends ChannelInboundHandlerAdapter {
     @Override

@@ -48,8 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// An internal error stops the node, whether it was called by a client or another node. An error in
-/// a page is harmless, because pages only read.
+/// An internal error stops the node, whether it occurs in a call from a client or from another
+/// node. An error in an HTTP page is harmless, because pages only read.
 class FaultsTest {
   private final EventLoopGroup loops = Sockets.ofThisMachine().newLoop("faults");
   private final SingleThreadEventLoop loop = (SingleThreadEventLoop) loops.next();

@@ -40,7 +40,7 @@ class NodeLoopTest {
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
-  /// Writes to a socket in its first turn, and always requests another turn.
+  /// A fake node that writes to a socket in its first turn, and always requests another turn.
   private static final class Talking implements NodeLoop.Turns {
     @Nullable Socket to;
     int turns;
@@ -67,7 +67,7 @@ class NodeLoopTest {
     }
   }
 
-  /// Turns with scripted deadlines.
+  /// A fake node whose turns report scripted deadlines.
   private class Scripted implements NodeLoop.Turns {
     final LongSupplier[] deadlines;
     final CountDownLatch turned;
@@ -193,7 +193,8 @@ class NodeLoopTest {
     }.allTurnsCome();
   }
 
-  /// Otherwise an idle follower would wake up at the earlier deadline, and have nothing to do.
+  /// The timer must follow even a small move of the deadline. Otherwise an idle follower would wake
+  /// up at the earlier deadline, and have nothing to do.
   @Test
   void timerFollowsADeadlineThatMovesOnlyALittle() throws Exception {
     var scheduled = new Semaphore(0);

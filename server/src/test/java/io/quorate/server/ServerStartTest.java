@@ -62,7 +62,8 @@ class ServerStartTest {
     assertThat(failures).isEmpty();
   }
 
-  /// A restart would not help, so the process keeps running and says why.
+  /// A restart would not repair a damaged store, so the process keeps running and reports why the
+  /// node is out of service.
   @Test
   void damagedStoreKeepsTheNodeOutOfService() throws Exception {
     var config = config(freeUrl(), freeUrl());
@@ -83,7 +84,7 @@ class ServerStartTest {
     assertThat(failures).isEmpty();
   }
 
-  /// @param file one of etcd's, from the parent of the data directory
+  /// @param file the path of a data file of etcd, relative to the parent of the data directory
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -130,7 +131,8 @@ class ServerStartTest {
         .isEmpty();
   }
 
-  /// Version 0.3.0 founded clusters in such directories.
+  /// Version 0.3.0 founded clusters in directories that also held etcd's data, and their nodes must
+  /// still start.
   @Test
   void nodeWithDataStartsBesideEtcdsData() throws Exception {
     var config = config(freeUrl(), freeUrl());

@@ -258,7 +258,7 @@ class ServerTest {
         .sum();
   }
 
-  /// The last response.
+  /// Scrapes the metrics until the connection fails, and returns the last response.
   private static String scrapeToTheEnd(Scrapes scrapes, CountDownLatch begun) {
     var last = "";
     try (scrapes) {
@@ -271,8 +271,9 @@ class ServerTest {
     }
   }
 
-  /// The leader has the longest possible election timeout. Its follower has the default, so that
-  /// the first election is soon over. It hands over at its stop if it has won.
+  /// The leader has the longest possible election timeout. Its follower has the default timeout, so
+  /// that the first election is soon over. If the follower wins that election, it hands the
+  /// leadership over when it stops.
   @Test
   void leaderWithoutFollowersStopsBeforeItsElectionTimeout() throws Exception {
     nodes(2);

@@ -105,7 +105,8 @@ class SocketsTest {
     assertThat(done).isEqualTo(200);
   }
 
-  /// The first task has waited. Netty then looks at the clock after each 64 tasks.
+  /// The limit is 1 + 64 tasks: the first task was already queued, and Netty then checks the clock
+  /// only after every 64 tasks.
   @Test
   void chainOfTasksDoesNotKeepALoopFromItsSockets() throws Exception {
     assertThat(tasksInFirstIteration(loop -> loop.execute(() -> chain(loop))))

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StartupChecksTest {
-  /// The others may have switched while the node was down.
+  /// In a cluster of several nodes, the flags may differ from the stored options, because the other
+  /// nodes may have switched protocol or options while this node was down.
   @ParameterizedTest
   @ValueSource(strings = {"--protocol=zab", "--leader-lease=900"})
   void onlyASingleNodeRefusesOtherOptions(String flag) {

@@ -144,7 +144,8 @@ class StoreThreadsTest {
     failure.compareAndSet(null, cause);
   }
 
-  /// Asks on the loop until a condition holds. It also stands in for the node's timers.
+  /// Checks a condition on the loop until it holds. Each check also flushes the store and retries
+  /// its waiting work, as the node's timers would.
   private void await(String what, BooleanSupplier isSo) throws InterruptedException {
     long end = System.nanoTime() + PATIENCE.toNanos();
     var answer = new CompletableFuture<Boolean>();
@@ -306,7 +307,8 @@ class StoreThreadsTest {
     return random.nextLong(Math.max(1, compacted), model.revision() + 1);
   }
 
-  /// A compaction may overtake the read.
+  /// Reads a range and compares it with the model. The read may also fail because a compaction has
+  /// overtaken it.
   private void read(KvStore in, String from, String to, long revision, Runnable then) {
     openReads++;
     in.reads()
@@ -332,7 +334,8 @@ class StoreThreadsTest {
     }
   }
 
-  /// The copy continues the deletes and the purge that its image has begun.
+  /// Copies the store through an image, and checks a read of the copy. The copy continues the
+  /// deletes and the purge that are unfinished in the image.
   private void copyByImage() {
     isCopying = true;
     store.copy(
@@ -351,7 +354,7 @@ class StoreThreadsTest {
                 }));
   }
 
-  /// Gets all changes from a revision on, with their previous values.
+  /// A watcher that gets all changes from a revision on, with their previous values.
   private final class CheckedWatch implements EventSink {
     final Watcher watcher;
     long next;

@@ -21,7 +21,7 @@ class TurnWorkerTest {
   private final Worker worker =
       new TurnWorker(DiskThread.perTask("test", failures::add), Runnable::run, LIMIT);
 
-  /// Takes steps until it is ended.
+  /// A task that keeps taking steps until the test ends it.
   private final class LongTask {
     final AtomicInteger steps = new AtomicInteger();
     final CompletableFuture<Boolean> hasBegun = new CompletableFuture<>();

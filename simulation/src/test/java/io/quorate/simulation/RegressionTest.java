@@ -105,7 +105,8 @@ class RegressionTest {
     world.run(100 * MILLISECOND);
     answers.clear();
 
-    // The leader names the index long before the entry is durable here.
+    // The follower's disk is slow, so it gets the read index from the leader long before it has
+    // made that entry durable.
     follower.begin(SLOW);
     follower.start();
     get(follower);

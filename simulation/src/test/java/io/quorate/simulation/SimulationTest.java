@@ -28,7 +28,8 @@ class SimulationTest {
   private static final long FIRST = 5;
   private static final long FURTHER = 25;
 
-  /// Seeds that require changes or transactions.
+  /// The number of seeds that are run for an optional part of the simulation, such as changes or
+  /// transactions.
   private static final int PER_PART = 10;
 
   private static final long LEAST_CHANGES = 48;
@@ -271,7 +272,7 @@ class SimulationTest {
             "node drained", "replicas changed", "replica deleted", "transaction committed");
   }
 
-  /// With seed 5, the last strike of the workload falls into the final check.
+  /// With seed 5, the last fault that the workload injects falls into the final check.
   @Tag("slow")
   @Test
   void marksOfAnArchiveAreRestored() {

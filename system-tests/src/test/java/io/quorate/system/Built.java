@@ -28,7 +28,7 @@ public final class Built {
 
   private Built() {}
 
-  /// The script `quorate` has the same rule.
+  /// Whether no jar is newer than the package. The launcher script `quorate` uses the same rule.
   private static boolean isPackageCurrent() {
     long made = ROOT.resolve("cli/target/package.made-of").toFile().lastModified();
     var jars =

@@ -19,7 +19,7 @@ public final class ByteCounter implements Machine<byte[], Long> {
     return MachineType.of("byte-counter", ByteCounter::new, Codec.BYTES).version(version);
   }
 
-  /// The last of these commands makes a snapshot due.
+  /// Applies so many large commands that the last one makes a snapshot due.
   public static void causeSnapshot(Replicated<ByteCounter, byte[], Long> copy) {
     for (int i = 0; i < COMMANDS_PER_SNAPSHOT; i++) {
       copy.apply(new byte[500_000]);

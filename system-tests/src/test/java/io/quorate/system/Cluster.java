@@ -38,14 +38,15 @@ public final class Cluster implements AutoCloseable {
 
   private static final String CLIENT_LOOPS = "--client-loops=";
 
-  /// A cold node on a busy host can be silent for longer than the product's default of a second.
+  /// A flag for a longer election timeout. A cold node on a busy host can be silent for longer than
+  /// the product's default of one second.
   private static final String PATIENT_ELECTIONS = ELECTION_TIMEOUT + 2_000;
 
   /// How a node starts.
   private static final class Launch {
     List<String> runner = List.of();
 
-    /// Null for the server of this build.
+    /// The command line that runs the node, or null for the server of this build.
     @Nullable List<String> program;
 
     final List<String> flags = new ArrayList<>();
@@ -90,15 +91,16 @@ public final class Cluster implements AutoCloseable {
     return command;
   }
 
-  /// A command that receives SIGINT. A test run in the background ignores that signal, and its
-  /// children would inherit this.
+  /// Wraps a command so that it receives SIGINT. A test run in the background ignores that signal,
+  /// and its children would inherit this.
   public static List<String> interruptible(List<String> command) {
     var all = new ArrayList<>(List.of("env", "--default-signal=INT"));
     all.addAll(command);
     return all;
   }
 
-  /// Most nodes of tests end before the optimizing compiler pays off.
+  /// Returns the command line of a node. It usually disables the optimizing compiler, because most
+  /// nodes of tests end before that compiler pays off.
   private List<String> server() {
     var command = quorate("server");
     if (!(isUnderLoad && Suite.isFull())) {
@@ -107,8 +109,8 @@ public final class Cluster implements AutoCloseable {
     return command;
   }
 
-  /// For a test that keeps the nodes busy for minutes in a full run. Their next starts use the
-  /// optimizing compiler there, as in production.
+  /// Marks the cluster as one that a full run keeps busy for minutes. In a full run, its nodes then
+  /// use the optimizing compiler from their next start, as in production.
   public Cluster underLoad() {
     isUnderLoad = true;
     return this;
@@ -398,7 +400,7 @@ public final class Cluster implements AutoCloseable {
     run(List.of("sh", "-c", "kill -%s %s".formatted(name, pid))).success();
   }
 
-  /// SIGTERM.
+  /// Sends SIGTERM to the node, and waits for its end.
   ///
   /// @return the exit code
   public int terminate(int node) throws InterruptedException {

@@ -47,7 +47,7 @@ public final class Dev implements AutoCloseable {
     return Files.readString(output);
   }
 
-  /// Stops it like Ctrl-C, and checks for a clean end.
+  /// Stops the command with SIGINT, as Ctrl-C does, and checks that it ends cleanly.
   public void interrupt() throws Exception {
     Cluster.run(List.of("kill", "-INT", String.valueOf(process.pid())));
     assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -78,7 +78,7 @@ public final class Dev implements AutoCloseable {
         }
         return port;
       } catch (IOException e) {
-        // Try the next ones.
+        // One of the ports is taken, so the loop tries the next six.
       } finally {
         for (var socket : open) {
           socket.close();

@@ -60,7 +60,7 @@ public final class EtcdTools {
     return built("etcd-3.5").orElseThrow(() -> Tools.missing("etcd 3.5", REMEDY));
   }
 
-  /// Debian 12 has 3.4.
+  /// Returns Debian's etcd server, which is version 3.4 in Debian 12.
   public static Path etcdOfDebian() {
     return DebianPrograms.find("etcd", "etcd-server");
   }

@@ -42,7 +42,7 @@ public final class Follow implements AutoCloseable {
     }
   }
 
-  /// SIGTERM.
+  /// Sends SIGTERM to the command, and waits for its end.
   ///
   /// @return the exit code
   public int terminate() throws InterruptedException {

@@ -7,7 +7,7 @@ import io.quorate.client.QuorateClient;
 
 /// Sets up a cluster with authentication, in which each user owns the group `home-NAME`.
 public final class Homes {
-  /// That of all users, also of root.
+  /// The password of all users, including root.
   public static final String PASSWORD = "secret";
 
   private Homes() {}

@@ -37,7 +37,8 @@ public final class Leftovers implements TestWatcher, AfterAllCallback {
     delete(!HAS_FAILED.getAndSet(false) && context.getExecutionException().isEmpty());
   }
 
-  /// @param hasPassed if not, the directories so far stay for good
+  /// @param hasPassed whether the test class has passed; if not, the directories so far are never
+  ///   deleted
   static void delete(boolean hasPassed) throws IOException {
     var directories = List.copyOf(DIRECTORIES);
     DIRECTORIES.clear();

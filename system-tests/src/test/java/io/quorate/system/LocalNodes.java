@@ -38,10 +38,11 @@ import org.awaitility.core.ConditionFactory;
 /// Nodes are numbered from 1.
 public final class LocalNodes implements AutoCloseable {
 
-  /// A leader stays, however slow the host is.
+  /// A flag for an election timeout so long that the leader stays, however slow the host is.
   public static final String STEADY = "--election-timeout=50000";
 
-  /// For clusters that begin with an election, which may have to be repeated.
+  /// A flag for a moderate election timeout, for clusters that begin with an election, which may
+  /// have to be repeated.
   public static final String CALM = "--election-timeout=5000";
 
   private final Path directory;
@@ -51,13 +52,13 @@ public final class LocalNodes implements AutoCloseable {
   private final List<QuorateClient> clients = new ArrayList<>();
   private boolean hasAuth;
 
-  /// Starts no node.
+  /// Prepares the nodes without starting them.
   public LocalNodes(Path directory, int size) throws IOException {
     this.directory = directory;
     this.members = new ArrayList<>(LocalMember.onFreePorts(size));
   }
 
-  /// A wait for an event.
+  /// Returns an Awaitility wait with the tests' usual time limit and a short poll interval.
   public static ConditionFactory await() {
     return Awaitility.await()
         .atMost(PATIENCE)

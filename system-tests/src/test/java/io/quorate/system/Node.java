@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A connection to one node that uses etcd's API directly.
 public final class Node implements AutoCloseable {
-  /// In place of a group: calls name none, like those of etcd's clients.
+  /// A stand-in for a group name, with which calls name no group, like those of etcd's clients.
   public static final String UNNAMED = "";
 
   private static final int PROBE_SECONDS = 5;
@@ -104,7 +104,8 @@ public final class Node implements AutoCloseable {
     return maintenance().status(StatusRequest.getDefaultInstance());
   }
 
-  /// The status, for a caller that asks again. It fails soon if the node is paused or cut off.
+  /// Asks for the node's status with a short deadline, for a caller that polls. The call fails soon
+  /// if the node is paused or cut off.
   public StatusResponse probe() {
     return maintenance()
         .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)

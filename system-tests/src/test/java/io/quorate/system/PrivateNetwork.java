@@ -65,12 +65,12 @@ public final class PrivateNetwork {
     }
   }
 
-  /// The host still sends, but receives nothing.
+  /// Makes a host receive nothing, while it can still send.
   public static void deafen(int host) {
     run("tc qdisc replace dev port%d root " + FAIL, host);
   }
 
-  /// The host still receives, but what it sends is lost.
+  /// Drops everything that a host sends, while it can still receive.
   public static void mute(int host) {
     run("tc -n host%d qdisc replace dev eth0 root " + FAIL, host);
   }

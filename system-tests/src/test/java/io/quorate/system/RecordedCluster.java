@@ -75,7 +75,7 @@ public final class RecordedCluster implements AutoCloseable {
     return target;
   }
 
-  /// For a recording with access control.
+  /// Sets root's password, which a recording with access control needs.
   public RecordedCluster withRootPassword(String password) {
     rootPassword = password;
     return this;
@@ -86,7 +86,8 @@ public final class RecordedCluster implements AutoCloseable {
     return directory.resolve(name);
   }
 
-  /// The processes and their logs. It does not know the recorded addresses and directories.
+  /// Returns the `Cluster` that holds the processes and their logs. That object does not know the
+  /// recorded addresses and directories.
   public Cluster processes() {
     return processes;
   }
@@ -164,7 +165,8 @@ public final class RecordedCluster implements AutoCloseable {
     }
   }
 
-  /// The feature levels by the ids of the nodes that answer. A node without a replica does not.
+  /// The feature level of a group at each node that answers, by node id. A node without a replica
+  /// of the group does not answer.
   private Map<Long, Long> levelsOf(String group, List<String> endpoints) {
     var levels = new HashMap<Long, Long>();
     for (var endpoint : endpoints) {

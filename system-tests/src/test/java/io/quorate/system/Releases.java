@@ -16,7 +16,8 @@ public final class Releases {
   /// The commit of each version, oldest first.
   public static final SequencedMap<String, String> COMMITS = read();
 
-  /// Has a directory for each version, with the files that `compat/released/write` has recorded.
+  /// The directory that has a subdirectory for each version, with the files that
+  /// `compat/released/write` has recorded.
   public static final Path DATA = Path.of("src/test/resources/released").toAbsolutePath();
 
   private Releases() {}
@@ -38,7 +39,7 @@ public final class Releases {
     return COMMITS.lastEntry().getKey();
   }
 
-  /// This version and all later ones.
+  /// Returns the given version and all later releases.
   public static List<String> since(String version) {
     assertThat(COMMITS).containsKey(version);
     return COMMITS.keySet().stream().dropWhile(each -> !each.equals(version)).toList();

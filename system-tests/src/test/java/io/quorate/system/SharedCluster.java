@@ -61,7 +61,7 @@ public final class SharedCluster implements TestWatcher, AfterAllCallback {
     try {
       client.leases().revoke(lease);
     } catch (QuorateException e) {
-      // It may have expired since it was listed.
+      // The lease may have expired since it was listed.
       if (client.leases().list().contains(lease)) {
         throw e;
       }

@@ -27,7 +27,8 @@ public final class Tools {
     return Optional.empty();
   }
 
-  /// Never returns.
+  /// Skips the current test because a program is missing, or fails it in CI. This method never
+  /// returns.
   ///
   /// @param remedy how to install the program
   public static AssertionError missing(String program, String remedy) {
@@ -36,7 +37,8 @@ public final class Tools {
     return new AssertionError(line);
   }
 
-  /// For a test that leaves out a part if the program is missing.
+  /// Warns that a program is missing, for a test that then leaves out one of its parts. In CI, it
+  /// fails the test instead.
   ///
   /// @return the warning
   public static String doWithout(String program, String remedy) {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class TenantTest {
-  /// Accepts ten watches, and sends each of them one event.
+  /// A fake watch service that accepts ten watches, and sends each of them one event.
   private static final class TenWatches extends WatchGrpc.WatchImplBase {
     private final AtomicInteger watches = new AtomicInteger();
 

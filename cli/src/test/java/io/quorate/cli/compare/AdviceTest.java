@@ -70,7 +70,8 @@ class AdviceTest {
     assertThat(sentence.because()).startsWith("too few samples").contains("one 1");
   }
 
-  /// The first and the last differ clearly, but the middle one differs clearly from neither.
+  /// The first and the last protocol differ clearly from each other, but the middle one differs
+  /// clearly from neither.
   @Test
   void indistinguishableProtocolsAreNotRanked() {
     var of = new LinkedHashMap<String, Samples>();

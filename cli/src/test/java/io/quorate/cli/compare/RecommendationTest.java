@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/// Checks the way from the options to the recommended configuration.
+/// Checks how the command's options lead to the recommended configuration.
 class RecommendationTest {
   private static Demand demand(String arguments) {
     var words = ("--round-trips " + arguments).split(" ", -1);
@@ -32,7 +32,8 @@ class RecommendationTest {
         pause);
   }
 
-  /// The simulation sees only the distances and shares, so equal ones give equal figures.
+  /// The simulation sees only the distances between regions and their shares of the load, so equal
+  /// inputs give equal figures.
   @ParameterizedTest
   @ValueSource(
       strings = {"20,140,90", "90,20,140", "90,140,20", "140,20,90", "z:y=140,x:z=20,y:x=90"})

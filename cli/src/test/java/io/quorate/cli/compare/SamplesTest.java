@@ -35,7 +35,8 @@ class SamplesTest {
     assertThat(hundred.high()).isEqualTo(61);
   }
 
-  /// 0.95 in theory, and a little more because ranks are whole numbers.
+  /// The interval contains the true median in 95 % of the trials in theory, and a little more often
+  /// in practice because ranks are whole numbers.
   @Test
   void intervalHasItsStatedConfidence() {
     var random = new Random(1);

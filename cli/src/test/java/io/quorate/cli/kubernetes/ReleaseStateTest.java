@@ -15,7 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// `ChartDefaultsIT` runs this class on a real Kubernetes.
+/// `ChartDefaultsIT` also runs the class under test, on a real Kubernetes.
 class ReleaseStateTest implements ReleaseState.Api {
   private final List<Resource> patches = new ArrayList<>();
   private String storedHost = "";

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Which pods a rollout deletes. `ChartRepairIT` runs it on a real Kubernetes.
+/// Tests which pods a rollout deletes. `ChartRepairIT` runs a rollout on a real Kubernetes.
 class RolloutTest {
   private static final String READY = "conditions: [{type: Ready, status: 'True'}]";
 
@@ -90,7 +90,8 @@ class RolloutTest {
     assertThat(deleted).containsExactly("earlier");
   }
 
-  /// A Deployment has no revision, and its pod is often there before the first step.
+  /// The pod of a Deployment cannot be recognized by a revision, and often exists before the first
+  /// step of the rollout.
   @Test
   void earlierPodOfADeploymentThatKeepsCrashingFails() throws Exception {
     status = "observedGeneration: 2, updatedReplicas: 2";

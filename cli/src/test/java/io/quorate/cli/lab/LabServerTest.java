@@ -28,9 +28,10 @@ class LabServerTest {
     server.close();
   }
 
-  /// Uses a socket, because HTTP clients do not let a caller choose `Host`.
+  /// Sends an HTTP request over a plain socket, because HTTP clients do not let a caller choose the
+  /// `Host` header.
   ///
-  /// @param headers separated by `;`
+  /// @param headers the header lines, separated by `;`
   private String send(String line, String headers, String body) throws IOException {
     try (var socket = new Socket(server.address().getAddress(), server.address().getPort())) {
       var request =

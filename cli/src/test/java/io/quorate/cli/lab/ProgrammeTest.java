@@ -15,7 +15,8 @@ class ProgrammeTest {
     return programme.show(programme.opening());
   }
 
-  /// The last data of each node that has some, and the answer to the last request of A.
+  /// Describes how a recording ends: the final data of each node that has any, and the answer to
+  /// the last request of client A.
   private static String outcome(Recording recording) {
     var data = new TreeMap<String, String>();
     recording

@@ -136,7 +136,8 @@ class TableTest {
     }
   }
 
-  /// Checking each column again for each row would take hours, so the test would time out.
+  /// A table that checked each column again for each row would take hours, so the test would time
+  /// out.
   @Test
   void manyRowsOfNumbersAreAligned() {
     var table = new Table("KEY", "REVISION");

@@ -60,7 +60,8 @@ class ElectionEventTest {
     assertThat(docs).contains("\n| `" + text(reason) + "` |");
   }
 
-  /// The replica reports `WITHHELD`, all others come from the protocols.
+  /// The protocols report all reasons except `WITHHELD`. The replica reports that one, so no
+  /// transcript of a protocol shows it.
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "WITHHELD")
   void aTranscriptShowsEachReason(Reason reason) throws IOException {

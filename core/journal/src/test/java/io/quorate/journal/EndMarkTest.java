@@ -100,7 +100,8 @@ class EndMarkTest implements Journal.Listener {
     assertThat(found).hasSize(4);
   }
 
-  /// The next segment is not ready, so the file grows. A crash reverts the unforced growth.
+  /// The next segment is not ready, so the current file grows. A crash then reverts the growth,
+  /// which was not forced to disk.
   @Test
   void lostPreallocationIsAccepted() throws Exception {
     var journal = open();

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A frame is read only completely and at its own position.
+/// Tests that a frame is read back only if it is complete and at the position for which it was
+/// written.
 class FrameTest {
   private static final Bytes DISK = new DiskId(0x0102030405060708L, -1).bytes();
   private static final long NUMBER = 7;

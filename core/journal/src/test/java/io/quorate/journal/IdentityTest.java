@@ -32,7 +32,7 @@ class IdentityTest {
     for (int at = 0; at < content.length; at++) {
       for (int bit = 0; bit < 8; bit++) {
         content[at] ^= (byte) (1 << bit);
-        // A newer format cannot be distinguished from damage to its number.
+        // A flipped bit in the format number cannot be distinguished from a newer format.
         assertThatThrownBy(() -> Identity.read(disk))
             .as("bit %d of byte %d", bit, at)
             .isInstanceOf(at >= 4 && at < 8 ? DiskException.class : DamageException.class);

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Over long round trips, the undecided entries of a checkpoint can be larger than a segment.
+/// When round trips between nodes are long, the undecided entries of a checkpoint can be larger
+/// than a segment.
 class LargeCheckpointTest implements Journal.Listener {
   private static final int SEGMENT_BYTES = 1 << 16;
 

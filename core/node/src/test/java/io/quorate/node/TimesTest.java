@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TimesTest {
-  /// Bounds of 100, 200, 400 and 800.
+  /// The upper bounds of the histogram's buckets are 100, 200, 400 and 800 ns.
   @ParameterizedTest
   @CsvSource({
     "-5, 0",

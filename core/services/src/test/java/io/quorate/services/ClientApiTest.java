@@ -87,7 +87,8 @@ class ClientApiTest {
         .containsExactly("etcdserverpb.KV/RangeStream");
   }
 
-  /// The first field of these requests is the user or the role.
+  /// In the requests about one user or role, the first field is its name, so one encoded request
+  /// serves for all methods.
   @Test
   void auditNamesTheUserOrRoleOfEachAuthCall() {
     Worker idle = (_, _) -> {};

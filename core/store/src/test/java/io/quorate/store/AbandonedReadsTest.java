@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// A read asks at each step whether its caller has gone. So the questions count its work.
+/// Tests reads whose caller has gone. A read asks at each step whether its caller is still there,
+/// so the tests count these questions to measure its work.
 class AbandonedReadsTest {
   private static final int KEYS = 10_000;
 
@@ -22,7 +23,7 @@ class AbandonedReadsTest {
   private final List<Outcome> answers = new ArrayList<>();
   private final AtomicInteger steps = new AtomicInteger();
 
-  /// Its clock passes one nanosecond for each answer.
+  /// The callers' accounts, with a clock that advances by one nanosecond for each answered read.
   private final AccountTree accounts =
       new AccountTree(
           1L << 30,

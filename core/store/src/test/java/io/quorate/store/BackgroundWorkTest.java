@@ -22,7 +22,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Background work costs what has changed, and not what is stored.
+/// Tests that the cost of background work depends on the amount of changed data, and not on the
+/// size of the store.
 class BackgroundWorkTest {
   private static final int VALUE = 8 << 10;
 
@@ -127,7 +128,8 @@ class BackgroundWorkTest {
     assertThat(store.fileBytes).as("the heads of the overwrites").isBetween(1L, (long) VALUE);
   }
 
-  /// Values stay in the engine below the level of value files, and after a restore.
+  /// Large values stay in the engine if the feature level is too low for value files, and also
+  /// after a restore.
   @Test
   void stepOfAPurgeIsBoundedInBytes() {
     var store = new Counted(900, FeatureLevel.LARGE_DELETES);

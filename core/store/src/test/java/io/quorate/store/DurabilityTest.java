@@ -240,7 +240,7 @@ class DurabilityTest {
     assertThat(asked.get()).isTrue();
     assertThat(store.store.isReady(commands, true, () -> {})).isTrue();
 
-    // From now on both are cached.
+    // From now on, both keys are cached.
     assertThat(store.store.isReady(commands, true, () -> {})).isTrue();
     assertThat(
             StoreHarness.Answer.of(store.store.apply(commands.getFirst(), true))

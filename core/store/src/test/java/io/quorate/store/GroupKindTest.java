@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupKindTest {
   private final StoreHarness harness = new StoreHarness();
 
-  /// With many other keys, the delete is pending, and lists no changes.
+  /// With many other keys, the range delete stays pending in the background, and does not list the
+  /// keys that it changes.
   @ParameterizedTest
   @ValueSource(ints = {0, 3_000})
   void kindFollowsTheHeadOfAMachine(int otherKeys) {
@@ -33,7 +34,7 @@ class GroupKindTest {
     assertThat(harness.store.kind()).isEqualTo(GroupKind.MACHINE_LOG);
   }
 
-  /// Replicas of 0.5.0 stay a tree too, until they restart.
+  /// On replicas of version 0.5.0, the group stays a tree too, until they restart.
   @Test
   void treeStaysOneIfTheLeaseOfAnEarlyMarkEnds() {
     harness.grant(7, 60);

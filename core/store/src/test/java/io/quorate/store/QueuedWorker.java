@@ -11,7 +11,7 @@ public final class QueuedWorker implements Worker {
   private final ArrayDeque<Runnable> results = new ArrayDeque<>();
   private final ArrayDeque<Task> delayed = new ArrayDeque<>();
 
-  /// Whether gentle tasks wait for [#release].
+  /// Whether tasks that are passed to `runGently` wait for [#release].
   public boolean delaysGentleTasks;
 
   @Override

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ShortReadsTest {
   private static final int KEYS = 5_000;
 
-  /// Without caches, every write has to fetch its key.
+  /// Limits without caches, so that every write has to fetch its key.
   private static final StoreLimits LIMITS =
       new StoreLimits(16 << 20, 0, 0, 256, 1 << 20, 16 << 20, 1000);
 

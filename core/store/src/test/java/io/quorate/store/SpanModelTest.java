@@ -73,8 +73,9 @@ class SpanModelTest {
     }
   }
 
-  /// Several reads at one revision often have the same end, like the pages of a list. Storage works
-  /// between the request and the read, so the spans may be ahead of that revision.
+  /// Makes several range reads at one revision, often with the same range end, like the pages of a
+  /// list. The storage worker runs between the request and the read, so the spans may be ahead of
+  /// that revision.
   private void read() throws Exception {
     var request = anyRange().setRevision(random.nextBoolean() ? 0 : retainedRevision());
     do {

@@ -100,7 +100,7 @@ public final class StoreHarness {
   /// Runs when the store is ready for a command.
   public Runnable beforeCommand = () -> {};
 
-  /// If not, the disk has exactly its reserve left.
+  /// Whether the disk has unlimited room. If false, it has exactly its reserve left.
   public boolean hasRoom = true;
 
   private final DiskRoom disk =
@@ -172,7 +172,7 @@ public final class StoreHarness {
 
   // Commands
 
-  /// Applies one entry. Every other entry is announced before.
+  /// Applies one entry. Every second entry is first announced to the store with `expect`.
   ///
   /// @return the results of the commands, without those that were applied before
   public List<Answer> entry(List<Bytes> commands) {

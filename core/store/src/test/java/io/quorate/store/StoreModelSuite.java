@@ -45,10 +45,10 @@ public abstract class StoreModelSuite {
   private static final StoreLimits SMALL =
       new StoreLimits(4_000, 2_000, 3_000, 5, 2_000, 1 << 20, 2, new ValueLog.Sizes(14, 60, 400));
 
-  /// Creates an empty place for engines.
+  /// Creates an empty set of storage engines.
   protected abstract Engines place() throws Exception;
 
-  /// Drops all unflushed data, as a crash does, and returns the place.
+  /// Drops all unflushed data, as a crash does, and returns the engines to use afterwards.
   protected abstract Engines crash(Engines place) throws Exception;
 
   /// The number of histories.
@@ -372,7 +372,8 @@ public abstract class StoreModelSuite {
       assertThat(revision).isBetween(newest, naive.revision());
     }
     try {
-      // Compared only if nothing has changed since, so that the model has the same state.
+      // The answer is compared only if the store has not changed since the read began, so that the
+      // model has the same state.
       if (newest == naive.revision() && compacted == naive.compacted()) {
         check(Answer.of(outcome), naive.txn(request));
       }

@@ -67,7 +67,8 @@ class EndpointsTest {
     }
   }
 
-  /// As without a majority: one node answers that there is no leader, and another one is down.
+  /// Imitates a cluster without a majority: one node answers that there is no leader, and another
+  /// one is down.
   @Test
   void failureOfANodeCountsMoreThanAFailedConnection() throws Exception {
     var leaderless =
@@ -90,7 +91,8 @@ class EndpointsTest {
     }
   }
 
-  /// As after a power failure, when nothing refuses the connection.
+  /// The first endpoint never answers, as after a power failure, when nothing refuses the
+  /// connection.
   @Test
   void silentEndpointIsSkipped() throws Exception {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

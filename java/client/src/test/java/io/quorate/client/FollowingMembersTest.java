@@ -46,7 +46,7 @@ class FollowingMembersTest {
     }
   }
 
-  /// Starts a node that answers reads with a count, or fails them if that is 0.
+  /// Starts a fake node that answers each read with `count`, or fails it if `count` is 0.
   private String node(long count) throws IOException {
     var reads =
         new KVGrpc.KVImplBase() {

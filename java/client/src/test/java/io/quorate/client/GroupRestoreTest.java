@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class GroupRestoreTest {
-  /// Takes parts of one byte in their order. It holds each part back for a later one to overtake
-  /// it, until that has happened once.
+  /// A fake service that accepts the one-byte parts of a restore in their order. It delays each
+  /// part so that a later one can overtake it, until that has happened once.
   private static final class Service extends GroupsGrpc.GroupsImplBase {
     /// A client whose window is full sends no later part, so a held part needs a time limit.
     private static final Executor SOON = CompletableFuture.delayedExecutor(200, MILLISECONDS);

@@ -92,7 +92,8 @@ class KeepAliveTest {
     }
   }
 
-  /// Also before the first response, because the node is reachable.
+  /// The client retries a renewal that an overloaded node has refused even before its first
+  /// successful renewal, because the node is reachable.
   @Test
   void renewsWhenANodeIsOverloaded() throws Exception {
     var service = new Service();

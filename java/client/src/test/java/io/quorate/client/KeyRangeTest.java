@@ -18,7 +18,8 @@ class KeyRangeTest {
     assertThat(between("", "c").contains(ByteSequence.of("a"))).isTrue();
   }
 
-  /// As an encoded end, these mean a single key and all keys.
+  /// As the range end of a request, the empty string would mean a single key, and a zero byte all
+  /// keys from the start on.
   @ParameterizedTest
   @ValueSource(strings = {"", "\0"})
   void nothingPrecedesTheFirstKey(String end) {

@@ -54,7 +54,8 @@ class LocalViewTest {
     }
   }
 
-  /// Such a cluster keeps its id, so only its lower revision shows the change.
+  /// A cluster that starts again with empty directories keeps its id, so only its lower revision
+  /// shows the change.
   @Test
   void viewLoadsAgainIfTheClusterHasStartedWithEmptyDirectories() throws Exception {
     var store = new Store();

@@ -47,7 +47,7 @@ class RetiredConnectionTest {
   private final Server node;
   private final QuorateClient client;
 
-  /// The number of calls that the proxy still meets with a GOAWAY.
+  /// The number of further calls that the proxy answers with a GOAWAY.
   private final AtomicInteger retirements = new AtomicInteger();
 
   /// Whether the proxy ends the open call, and counts it among those that may have been processed.

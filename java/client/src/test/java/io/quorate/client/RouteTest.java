@@ -34,7 +34,7 @@ class RouteTest {
   private final Semaphore lists = new Semaphore(0);
   private volatile List<String> replicaUrls = List.of();
 
-  /// Answers a read with its own number as the count.
+  /// A fake node that answers each read with its own number as the count.
   private final class Node extends KVGrpc.KVImplBase {
     final int number = nodes.size();
     final Server server;

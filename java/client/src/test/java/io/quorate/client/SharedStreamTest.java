@@ -53,7 +53,8 @@ class SharedStreamTest {
     }
   }
 
-  /// The proxy passes the node's confirmation, and has a limit that the first call exceeds.
+  /// A fake service for the shared stream. It can imitate a proxy that lets the node's confirmation
+  /// through, but has a limit that the first call exceeds.
   private final class Shared extends CallsGrpc.CallsImplBase {
     @Override
     public StreamObserver<CallRequest> multiplex(StreamObserver<CallResponse> responses) {

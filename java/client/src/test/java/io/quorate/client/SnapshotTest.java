@@ -18,7 +18,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
-  /// Sends these pieces and then either ends or stays silent.
+  /// A fake service that sends the given pieces of a snapshot, and then either ends the stream or
+  /// stays silent.
   private static final class Service extends MaintenanceGrpc.MaintenanceImplBase {
     private final List<byte[]> pieces;
     private final boolean ends;

@@ -87,7 +87,8 @@ class WatcherTest {
   private static final class Service extends WatchGrpc.WatchImplBase {
     private final BlockingQueue<Stream> streams = new LinkedBlockingQueue<>();
 
-    /// Like the events of a watch that still replays the history.
+    /// The number of progress requests that the fake service will ignore, as a node does while a
+    /// watch still replays the history.
     private final AtomicInteger unansweredProgress = new AtomicInteger();
 
     private final Semaphore progressRequests = new Semaphore(0);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Clusters as a program on Java 17 gets them.
+/// Tests embedded clusters whose nodes run in a child process, as they do for a program on Java 17.
 @Tag("slow")
 class ChildNodesTest {
   private static EmbeddedCluster start(String protocol, @Nullable Path directory)

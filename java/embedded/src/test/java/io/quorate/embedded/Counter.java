@@ -8,7 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// The counter of the manual. A step of [#POISON] throws.
+/// The counter machine from the manual. Applying [#POISON] as a command throws an exception.
 final class Counter implements Machine<Long, Long> {
   static final MachineType<Counter, Long, Long> TYPE =
       MachineType.of("counter", Counter::new, Codec.LONG);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// The public side of machines, with real threads and files.
+/// Tests the public API of replicated state machines, with real threads and files.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class ReplicatedTest {
@@ -41,7 +41,7 @@ class ReplicatedTest {
     cluster.close();
   }
 
-  /// Keeps all commands. It closes the streams that it gets, as libraries do.
+  /// A machine that keeps all its commands. It closes the streams that it gets, as libraries do.
   static final class Pile implements Machine<byte[], Integer>, AutoCloseable {
     static final MachineType<Pile, byte[], Integer> TYPE =
         MachineType.of("pile", Pile::new, Codec.BYTES);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 
-/// The public side of a shared cache, with real threads and a real node.
+/// Tests the public API of a shared cache, with real threads and a real node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedCacheTest {
 
@@ -74,7 +74,7 @@ class SharedCacheTest {
     assertThat(cache.lookup("tea").store("old")).isFalse();
     assertThat(cache.statistics().failures()).isZero();
 
-    second.put(hold.key().toString(), "0 some-host 7"); // as if it had begun long ago
+    second.put(hold.key().toString(), "0 some-host 7"); // as if the change had begun long ago
     var warnings = new ArrayList<String>();
     var log = Logger.getLogger("io.quorate.client");
     log.setFilter(record -> !warnings.add(record.getMessage()));

@@ -91,7 +91,8 @@ class QuorateExtensionTest {
     cluster.close();
   }
 
-  /// Its lease and its group disappear between the repetitions.
+  /// The client is shared by all tests of the class, although its lease and its group disappear
+  /// between the repetitions.
   @RepeatedTest(3)
   @Tag("slow")
   void clientOfTheClassKeepsWorking() throws InterruptedException {

@@ -369,7 +369,8 @@ class CacheContractTest extends Applications {
     assertThat(QUERIES).hasValue(4);
   }
 
-  /// Version 0.4.0 writes no shape, and has the same keys for entries and markers.
+  /// Version 0.4.0 stores a value without the shape of its class, and uses the same keys for
+  /// entries and markers.
   @Test
   void entryWithoutAShapeIsAMissThatAnEvictionRemoves() {
     var context = instance(Shop.class);

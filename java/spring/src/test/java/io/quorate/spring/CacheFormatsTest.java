@@ -30,7 +30,7 @@ class CacheFormatsTest {
 
   record Discount(int percent) implements Offer {}
 
-  /// Each Jackson that the class path has.
+  /// Returns an adapter for each version of Jackson on the class path.
   static Stream<Json> libraries() {
     return Stream.concat(
         Stream.of(Json.find()),

@@ -85,7 +85,7 @@ class CacheModelTest extends Applications {
       return mono(key).flux();
     }
 
-    /// Spring asks only the first cache, but puts into both.
+    /// With two cache names, Spring looks only in the first cache, but puts the result into both.
     @Cacheable({"copies", "rows"})
     public CompletableFuture<Integer> twoCaches(String key) {
       return future(key);
@@ -270,7 +270,8 @@ class CacheModelTest extends Applications {
     }
   }
 
-  /// Afterwards the failed evictions are repeated, so all instances get the newest versions.
+  /// Changes and loads rows while the node is stopped. Afterwards the failed evictions are
+  /// repeated, so all instances get the newest versions.
   private void outage() {
     var changers = KEYS.stream().map(key -> any(instances)).toList();
     for (var key : KEYS) {

@@ -268,7 +268,7 @@ class CacheTest extends Applications {
 
   @EnableCaching
   static class Custom {
-    /// Its annotations are only on the interface of a proxy, as with Spring Data.
+    /// A bean whose cache annotations are only on the interface of a proxy, as with Spring Data.
     @Bean
     Repository repository() {
       Repository target = product -> List.of(Prices.query(product));

@@ -292,7 +292,7 @@ class CacheTransactionTest extends Applications {
         .join();
   }
 
-  /// All reads were right, and the key is cached again.
+  /// Asserts that no read has returned a wrong value, and that the key is cached again.
   private void assertRight(Object step) {
     readElsewhere();
     assertThat(wrongAnswers).as("%s", step).isEmpty();
@@ -355,8 +355,9 @@ class CacheTransactionTest extends Applications {
     return all;
   }
 
-  /// Nothing prevents a late write, not even in a transaction, so its keys must not return to the
-  /// cache. Closing the client ends all its leases, as a long loss of the connection does.
+  /// An instance that is cut off can still write to the database late, even in a transaction, so
+  /// the keys that it changes must not return to the cache. Closing the client ends all its leases,
+  /// as a long loss of the connection does.
   @Test
   void keysStayOutWhileTheirInstanceIsCutOff() {
     Supplier<Integer> write =

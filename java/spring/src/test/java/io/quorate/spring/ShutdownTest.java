@@ -32,7 +32,8 @@ class ShutdownTest extends Applications {
       this.beans = beans;
     }
 
-    /// Spring creates it before the client, and waits for its jobs only when it destroys it.
+    /// A scheduler that Spring creates before the client. Spring waits for the scheduler's jobs
+    /// only when it destroys this bean.
     @Bean
     static ThreadPoolTaskScheduler taskScheduler() {
       var scheduler = new ThreadPoolTaskScheduler();
@@ -62,7 +63,8 @@ class ShutdownTest extends Applications {
       }
     }
 
-    /// The process for SIGTERM. It ends while the job `endless` still has its lock.
+    /// The main method of the process to which a test sends SIGTERM. The process ends while the job
+    /// `endless` still holds its lock.
     public static void main(String[] properties) {
       var context = application(Job.class, properties).run();
       var job = context.getBean(Job.class);
@@ -83,7 +85,8 @@ class ShutdownTest extends Applications {
 
   @Test
   void closedContextWaitsForItsScheduler() {
-    // Without patience, only the order of the beans protects the job.
+    // With a shutdown timeout of zero, only the order in which the beans are destroyed protects the
+    // job.
     var context =
         start(
             Job.class,

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.core.ResolvableType;
 
-/// Draws classes with nested fields, compiles two versions of each, and caches a value of it.
+/// Generates random classes with nested fields, compiles two versions of each, and caches a value
+/// of each class.
 @Tag("slow")
 class ValueShapesTest {
   private static final int SHAPES = 120;
@@ -45,7 +46,7 @@ class ValueShapesTest {
           new Sample("Set<Integer>", "new LinkedHashSet<>(List.of(3, 1, 2))"),
           new Sample("HashSet<Integer>", "sparse()"));
 
-  /// JSON changes each of these.
+  /// Sample values that a round trip through JSON changes.
   private static final List<Sample> LOSSY =
       List.of(
           new Sample("Object", "7L"),

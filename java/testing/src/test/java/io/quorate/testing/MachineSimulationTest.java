@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /// Each planted bug is found by the first seed, and explained.
 class MachineSimulationTest {
 
-  /// A right machine. Its subclasses each have one bug.
+  /// A correct state machine. Its subclasses each have one bug.
   static class Sum implements Machine<Long, Long> {
     static final MachineType<Sum, Long, Long> TYPE = type(Sum::new);
 
@@ -120,7 +120,7 @@ class MachineSimulationTest {
         .hasMessageContainingAll("sent command", "decoded command", "The codec");
   }
 
-  /// Version 2 takes negative steps too, and saves their number.
+  /// A machine whose version 2 also accepts negative steps, and saves how many it has applied.
   static class WithRefunds extends Sum {
     int version;
     long refunds;
@@ -225,7 +225,8 @@ class MachineSimulationTest {
     failureOf(WithStatic::new).hasMessageContaining("The static field WithStatic.IDS changes");
   }
 
-  /// A loaded set has a smaller table than one that was once full.
+  /// A machine that depends on the iteration order of a hash set. A set that was loaded from a
+  /// snapshot has a smaller table than one that was once full, and so another order.
   static final class WithHashSet extends Sum {
     final Set<Long> open = new HashSet<>();
 
@@ -286,7 +287,8 @@ class MachineSimulationTest {
     }
   }
 
-  /// Two runs up to the first difference agree in about half of these repetitions.
+  /// The test is repeated because two runs of a machine that tosses a coin agree by chance, up to
+  /// the first difference found, in about half of the repetitions.
   @Tag("slow")
   @RepeatedTest(8)
   void chanceIsNotBlamedOnSaveOrOnARead() {

@@ -58,8 +58,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Right machines that must pass, and faulty ones with what their reports must name. Each is a
-/// static field, so that a second JVM finds it.
+/// Correct state machines that must pass the simulation, and faulty ones with what their failure
+/// reports must name. Each is a static field, so that a second JVM finds it.
 @Tag("slow")
 @Tag("variants")
 @SuppressWarnings({
@@ -77,8 +77,8 @@ class MachineTableTest {
     String value();
   }
 
-  /// Saves its total and its deadline. The other fields are lost, and harm only if a result uses
-  /// them.
+  /// A machine that saves only its total and its deadline in a snapshot. Its other fields are lost,
+  /// which does harm only if a result uses them.
   static class Till implements Machine<Long, Object> {
     final Function<Till, Object> answer;
     final Function<Till, Object> read;
@@ -101,7 +101,7 @@ class MachineTableTest {
       return answer.apply(this);
     }
 
-    /// Whether the last period has ended by some clock. A new one begins then.
+    /// Returns whether the current period has ended at the given time, and if so begins a new one.
     boolean expires(long millis, Duration period) {
       boolean hasEnded = millis >= deadline;
       deadline = hasEnded ? now.plus(period).toEpochMilli() : deadline;
@@ -113,7 +113,8 @@ class MachineTableTest {
       return report;
     }
 
-    /// The same numbers, in an order that differs between copies.
+    /// Returns numbers that are the same in all copies of the machine, in an order that differs
+    /// between the copies.
     List<Long> shuffled() {
       var numbers = new ArrayList<>(LongStream.range(total, total + 9).boxed().toList());
       Collections.shuffle(numbers);
@@ -135,7 +136,7 @@ class MachineTableTest {
 
   record Receipt(long total, Object detail) {}
 
-  /// Has no `equals`, and refers to itself.
+  /// A result type that has no `equals`, and refers to itself.
   static final class Ring {
     final long value;
     final Ring next = this;
@@ -145,7 +146,7 @@ class MachineTableTest {
     }
   }
 
-  /// Remembers its text.
+  /// A result type that caches its printed text in a field, which `equals` ignores.
   static final class Amount {
     final long cents;
     private String text = "";
@@ -170,7 +171,7 @@ class MachineTableTest {
     }
   }
 
-  /// Its `equals` ignores the balance.
+  /// A result type whose `equals` ignores the balance.
   static final class Account {
     final long balance;
 

@@ -67,7 +67,8 @@ class JwtTokensTest {
     return generator.generateKeyPair();
   }
 
-  /// With a byte order mark and CRLF, as an editor on Windows saves it.
+  /// Writes a key to a PEM file with a byte order mark and CRLF line ends, as an editor on Windows
+  /// saves it.
   private String file(Key key) throws IOException {
     var label = key.getFormat().equals("PKCS#8") ? "PRIVATE KEY" : "PUBLIC KEY";
     var text =

@@ -87,7 +87,8 @@ class ConfigFileTest {
     assertThat(config.warnings()).singleElement().asString().contains("contains no settings");
   }
 
-  /// etcd would ignore everything except the file.
+  /// Flags and environment variables override the file. etcd differs here: given a configuration
+  /// file, it ignores all other settings.
   @Test
   void fileHasTheLowestPrecedence() {
     var content =

@@ -115,7 +115,7 @@ class EndpointTest {
     assertThat(endpoint.isLoopback()).isEqualTo(loopback);
   }
 
-  /// Some of these look like addresses, but none is looked up.
+  /// Some of these host names look like IP addresses, but none may be looked up in DNS.
   @ParameterizedTest
   @ValueSource(strings = {"n1.example.org", "cafe", "256.0.0.1", "1.2.3.4.5"})
   void hostNameCannotBeBound(String host) {

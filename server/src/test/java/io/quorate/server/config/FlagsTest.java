@@ -218,7 +218,7 @@ class FlagsTest {
     assertThat(read("--name=\"").get(NAME)).isEqualTo("\"");
   }
 
-  /// Defaults of an image are overridden by all settings of its user.
+  /// The defaults of a container image are overridden by all settings of its user.
   @Test
   void defaultVariableHasTheLowestPrecedence() {
     var image = Map.of("QUORATE_DEFAULT_NAME", "image");

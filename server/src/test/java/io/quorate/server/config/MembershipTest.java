@@ -94,7 +94,8 @@ class MembershipTest {
         .containsExactly(N1, MOVED);
   }
 
-  /// The node compares the id with that of the directory.
+  /// The flags give another member id, which the node detects by comparing it with the id in its
+  /// data directory.
   @Test
   void dataOfAnotherMemberIsRefused() {
     var begun = begin(cluster("n1", N1, "n1=%s,n2=%s".formatted(N1, N2)));
@@ -123,7 +124,7 @@ class MembershipTest {
     assertThat(of(config)).isEqualTo(new Membership(quoted, quoted.named("n1").id()));
   }
 
-  /// An older version stored no members.
+  /// An older version wrote no file with the members.
   @Test
   void singleNodeMayMoveWithoutItsMemberFile() throws Exception {
     var begun = begin(cluster("n1", N1, "n1=" + N1));

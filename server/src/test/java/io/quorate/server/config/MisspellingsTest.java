@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which unknown variables stop a node.
+/// Tests which unknown environment variables keep a node from starting.
 class MisspellingsTest {
   private static List<String> warningsOf(String variable) {
     var flags = new Flags(ServerFlags.all());

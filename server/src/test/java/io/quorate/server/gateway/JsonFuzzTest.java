@@ -68,7 +68,7 @@ class JsonFuzzTest {
     return draw.next(TYPES.get(round % TYPES.size()));
   }
 
-  /// In one of the spellings that clients may use.
+  /// Prints a message as JSON, in a random one of the spellings that clients may use.
   private String json(DynamicMessage message) throws Exception {
     var printer = JsonFormat.printer();
     printer = random.nextBoolean() ? printer : printer.preservingProtoFieldNames();
@@ -156,7 +156,8 @@ class JsonFuzzTest {
         .getBytes(UTF_8);
   }
 
-  /// `JsonFormat` accepts more, so only accepted input is compared.
+  /// Protobuf's `JsonFormat` accepts more input than the gateway's parser, so the two are compared
+  /// only on input that the gateway accepts.
   @Test
   void damagedBodiesAreRefusedOrReadAlike() throws Exception {
     int alike = 0;
@@ -170,7 +171,8 @@ class JsonFuzzTest {
         for (var object : objects) {
           var read = parse(type, object);
           var text = new String(object.toArray(), UTF_8);
-          // It refuses line breaks in base64, and takes a number in quotes for an enum's value.
+          // `JsonFormat` refuses line breaks in base64, and takes a number in quotes for an enum's
+          // value.
           if (!text.contains("\\n") && !text.contains("\\r")) {
             var expected = DynamicMessage.newBuilder(type);
             JsonFormat.parser().ignoringUnknownFields().merge(text, expected);

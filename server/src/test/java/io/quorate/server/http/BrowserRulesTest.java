@@ -64,7 +64,7 @@ class BrowserRulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    // is served, TLS, Host, headers
+    // Columns: whether the request is served, TLS, Host, further headers
     "false, false, page.test, Accept-Language",
     "true, false, db.test, Accept-Language",
     "true, false, 10.0.0.1, Accept-Language",

@@ -446,7 +446,8 @@ class GatewayConnectionTest {
     var watching = send(post("/v3/watch", "{}"));
     var stream = next(streams);
     var idle = IdleStateEvent.FIRST_ALL_IDLE_STATE_EVENT;
-    // On each connection's own loop, so that the end of the stream cannot overtake the event.
+    // The idle event is fired on each connection's own loop, so that the end of the stream cannot
+    // overtake it.
     for (var each : connections) {
       each.eventLoop()
           .submit(() -> each.pipeline().fireUserEventTriggered(idle))

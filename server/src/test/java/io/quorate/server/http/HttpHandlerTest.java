@@ -48,7 +48,7 @@ class HttpHandlerTest {
     write(all.toString());
   }
 
-  /// `;` stands for the end of a line.
+  /// In the test data, `;` stands for the end of a line.
   private void write(String text) {
     client.writeInbound(Unpooled.copiedBuffer(text.replace(";", "\r\n"), US_ASCII));
     client.runPendingTasks();

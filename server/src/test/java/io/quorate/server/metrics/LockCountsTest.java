@@ -108,7 +108,8 @@ class LockCountsTest {
     hasCounts(0, 0, 1);
   }
 
-  /// The store does not list the keys of such a write.
+  /// When a lease with many keys expires, the store does not list the deleted keys to its
+  /// observers.
   @Test
   void leaseWithManyKeysExpires() {
     harness.entry(StoreHarness.raiseLevel(FeatureLevel.LARGE_DELETES.number()));
@@ -142,7 +143,7 @@ class LockCountsTest {
     harness.flush();
     harness.crash("1");
     commands = new CommandCounts(harness.store, new AllLocks(), Duration.ZERO);
-    // Applied before the keys are read.
+    // These commands are applied before the counts have read the existing keys.
     expire(2L);
     put("c/3-1", 3);
     harness.settle();

@@ -22,7 +22,7 @@ public final class NamesToTest extends InetAddressResolverProvider {
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
   }
 
-  /// A name.
+  /// A host name whose lookups the test observes and answers.
   ///
   /// @param questions one element per lookup
   /// @param answers the addresses for each lookup, between spaces; anything else means that the

@@ -138,7 +138,8 @@ class NettyNetworkTest {
     return new Socket(to.getAddress(), to.getPort());
   }
 
-  /// The address is dialed again, because another program may have listened there.
+  /// After a link without an answer is closed, its address is dialed again, because a program other
+  /// than the peer may have been listening there.
   @Test
   void dialedLinkWithoutAnAnswerIsClosed() throws Exception {
     try (var silent = listening()) {
@@ -195,7 +196,7 @@ class NettyNetworkTest {
     }
   }
 
-  /// The name may not exist before the other node starts.
+  /// A peer's host name may not exist in DNS before that peer starts.
   @Test
   void nameIsLookedUpForEachLink() throws Exception {
     var late = NamesToTest.Name.of("late.test");
@@ -301,7 +302,8 @@ class NettyNetworkTest {
     assertThat(rejected).isEqualTo(isInvalid ? 1 : 0);
   }
 
-  /// The answer waits until the other node's disk id is durable. That node may be gone by then.
+  /// A node answers a hello only when the sender's disk id is durable. The sender may have closed
+  /// the link by then.
   @Test
   void linkClosedBeforeItsAnswerIsIgnored() throws Exception {
     var network = network(5_000);

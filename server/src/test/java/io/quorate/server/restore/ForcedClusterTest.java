@@ -220,7 +220,8 @@ class ForcedClusterTest {
     assertThat(data().resolve(ForcedCluster.BUILDING)).doesNotExist();
   }
 
-  /// For example, the store was deleted. The result would be an empty cluster.
+  /// Decided entries are missing if, for example, the store was deleted. Forcing a new cluster
+  /// would then give an empty one.
   @Test
   void missingDecidedEntriesAreRefused() throws Exception {
     journal("raft", 5, log(put(5, "a")));
@@ -250,7 +251,7 @@ class ForcedClusterTest {
     assertThat(cluster()).isNotEqualTo(first);
   }
 
-  /// The steps for a lost quorum in docs/operations/recovery.md name this file.
+  /// The steps for a lost quorum in docs/operations/recovery.md name the file `forced.flag`.
   @Test
   void flagActsAgainWithoutItsFile() throws Exception {
     journal("raft", 1, log(put(1, "a")));

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Restores groups with numbers of replicas onto four nodes.
+/// Tests how restored groups with different numbers of replicas are placed on four nodes.
 class GroupStoresTest {
-  /// 0 means all nodes.
+  /// The number of replicas of each saved group, where 0 means a replica on every node.
   private static final List<Integer> REPLICAS = List.of(3, 0, 3, 5, 1, 1);
 
   @TempDir Path root = Path.of("");

@@ -40,8 +40,9 @@ class ImageScanTest {
     }
   }
 
-  /// A lookup would put its block into the cache. The keys are written in a scattered order, and
-  /// each batch of a list therefore has values from all blocks.
+  /// A read of all values must scan them, which leaves the block cache alone; a lookup would put
+  /// its block into the cache. The keys are written in a scattered order, and each batch of a list
+  /// therefore has values from all blocks.
   @ParameterizedTest
   @ValueSource(strings = {"list", "hash", "snapshot"})
   void readOfAllValuesScansThem(String kind) {

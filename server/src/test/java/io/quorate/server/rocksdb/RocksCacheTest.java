@@ -148,7 +148,7 @@ class RocksCacheTest {
     try (var engines = new RocksEngines(root)) {
       var engine = engines.open("1");
       fill(engine, Family.IDX, keys, RocksCacheTest::key);
-      // A lookup then reads one file.
+      // After a defragmentation, a lookup reads only one file.
       var rewritten = new CompletableFuture<Optional<String>>();
       engine.defragment(rewritten::complete);
       assertThat(rewritten.join()).isEmpty();

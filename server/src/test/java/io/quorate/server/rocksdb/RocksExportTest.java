@@ -97,7 +97,8 @@ class RocksExportTest {
     assertThat(filesEndingWith(".export")).isEmpty();
   }
 
-  /// Only damage in a filter gets through, and changes no answer.
+  /// Damage in a table file must end the export. Only damage in a filter goes unnoticed, and that
+  /// changes no answer.
   @Test
   void damagedTableEndsTheExport() throws Exception {
     int stops = 0;
@@ -169,7 +170,7 @@ class RocksExportTest {
     assertThat(filesEndingWith(".export")).isEmpty();
   }
 
-  /// Nodes of different releases send each other these files.
+  /// Nodes of different releases send each other RocksDB's exported files.
   @Test
   void versionOfRocksDbIsTheOneOfTheFeatureLevel() {
     assertThat(RocksDB.rocksdbVersion().toString())

@@ -101,7 +101,7 @@ class RocksFullDiskTest {
     assertThat(file).isRegularFile().hasContent("key");
   }
 
-  /// Takes the 12 seconds of [SpaceRecovery#PATIENCE].
+  /// This test takes 12 seconds, because the append is retried for [SpaceRecovery#PATIENCE].
   @Test
   void appendFailsIfTheDiskStaysFull() throws Exception {
     var file = fillDiskOfValueFile("1.values");

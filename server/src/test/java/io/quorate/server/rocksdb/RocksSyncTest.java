@@ -27,7 +27,8 @@ class RocksSyncTest {
     engine.write(batch);
   }
 
-  /// Otherwise a power loss could bring the directory back after its marker is gone.
+  /// The deletion must be forced to disk. Otherwise a power loss could bring the database's
+  /// directory back after its marker is gone.
   @Test
   void deletionOfADatabaseIsForced(@TempDir Path directory) throws Exception {
     var root = directory.resolve("groups");

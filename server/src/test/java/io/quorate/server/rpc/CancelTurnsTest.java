@@ -40,7 +40,7 @@ class CancelTurnsTest {
   private final CountDownLatch opened = new CountDownLatch(CALLS);
   private final CountDownLatch cancelled = new CountDownLatch(CALLS);
 
-  // Only on the node loop
+  // These fields are used only on the node loop.
   private final List<Channel> accepted = new ArrayList<>();
   private int inThisIteration;
   private int mostInAnIteration;

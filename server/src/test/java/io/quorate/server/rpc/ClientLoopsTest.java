@@ -98,7 +98,7 @@ class ClientLoopsTest {
     assertThat(ranElsewhere).isFalse();
   }
 
-  /// Takes a request only while the client reads.
+  /// An echo service that takes the next request only while the client reads its responses.
   private static final class Echo implements StreamRpc.Requests {
     private final StreamRpc.Responses responses;
     private boolean isPaused;
@@ -173,7 +173,7 @@ class ClientLoopsTest {
     }
   }
 
-  /// The sizes lie on both sides of both windows.
+  /// Some messages are smaller and some are larger than each of the two flow-control windows.
   @Test
   void streamPassesBothWindowsInOrder() throws Exception {
     var sizes = List.of(0, 10, 20_000, 5, 40_000, 1, 1, 300_000, 3_000);

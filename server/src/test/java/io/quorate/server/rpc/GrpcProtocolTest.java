@@ -105,7 +105,8 @@ class GrpcProtocolTest {
     return rpcs;
   }
 
-  /// Asks for requests only when they have arrived, as a stream does whose check was delayed.
+  /// A stream handler that asks for requests only after they have arrived, as a stream does whose
+  /// check was delayed.
   private final class LateReader implements StreamRpc.Requests {
     private final StreamRpc.Responses responses;
     private boolean isAsking;

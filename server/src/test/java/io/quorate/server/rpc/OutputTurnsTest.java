@@ -48,7 +48,8 @@ class OutputTurnsTest {
     assertThat(keysOfAnswers(listOf(500 << 10), 1, 0)).containsExactly(0, 1);
   }
 
-  /// In turns of the usual size, the list would take seven iterations.
+  /// If the connection sent only the usual number of bytes per turn, the list would take seven
+  /// iterations of the loop.
   @Test
   void connectionSendsMoreInTheLongIterationsOfAnOverloadedLoop() throws Exception {
     assertThat(keysOfAnswers(listOf(7 * OutputTurns.TURN_BYTES), 5, 100)).containsExactly(1, 0);

@@ -16,7 +16,8 @@ class TreeTrafficTest {
   private final TreeTraffic traffic = new TreeTraffic(() -> now, reads, writes);
   private final StreamCall.Tap connection = traffic.open();
 
-  /// One frame for each pair of numbers, in the middle of an array.
+  /// Encodes one ZooKeeper frame for each pair of numbers. The result is a slice that does not
+  /// begin at the start of its array.
   private static Bytes frames(int... pairs) {
     var out = new WireWriter();
     out.u8(0);

@@ -79,7 +79,7 @@ class UnreadTest {
     channel = NettyChannelBuilder.forAddress(at).usePlaintext().flowControlWindow(64 << 10).build();
   }
 
-  /// Answers with as many bytes as the request's limit.
+  /// A service that answers with as many bytes as the request's limit says.
   private static Bytes answerTo(Bytes request) {
     try {
       int length = (int) RangeRequest.parseFrom(request.asByteBuffer()).getLimit();
@@ -153,7 +153,7 @@ class UnreadTest {
     assertThat(large.code()).isEqualTo(Status.Code.OK);
   }
 
-  /// Answers with one part, and ends.
+  /// A stream handler that answers a request with one message, and ends the stream.
   private static final class Sender implements StreamRpc.Requests {
     private final StreamRpc.Responses responses;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TlsSettingsTest {
   @TempDir Path directory = Path.of("");
 
-  /// `@` stands for the directory of the samples.
+  /// In the test data, `@` stands for the directory of the sample keys.
   private Tls load(String flags) {
     var all = new ArrayList<>(List.of("--data-dir=" + directory));
     for (var flag : flags.split(" ", -1)) {

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class WarmUpTest {
-  /// On a busy machine, no call may be answered within a short warm-up. So each attempt is twice as
-  /// long as the one before, up to this limit.
+  /// On a busy machine, a short warm-up may end before any call is answered. So each attempt is
+  /// twice as long as the one before, up to this limit.
   private static final int MAX_SECONDS = 32;
 
   @TempDir Path directory = Path.of("");
@@ -55,7 +55,8 @@ class WarmUpTest {
     assertThat(config.dataDir()).isEmptyDirectory();
   }
 
-  /// Another node of the cluster may start on this machine.
+  /// The warm-up avoids the ports of all members, because another node of the cluster may start on
+  /// this machine.
   @Test
   void configuredPortsAreAvoided() {
     var config =

@@ -44,8 +44,9 @@ class ExperimentsTest {
     assertThat(follower.bytes()).isGreaterThan(leader.bytes());
   }
 
-  /// Three log entries one after the other, on three nodes. A node sends each to its leader first,
-  /// because each group has another one. A further group adds entries, but no delay.
+  /// A transaction across groups takes three log entries in sequence, each written by three nodes.
+  /// A node sends each entry to the leader first, because each group has a different leader. A
+  /// further group adds entries, but no delay.
   @Test
   void transactionAcrossGroupsTakesThreeRounds() {
     var one = TransactionCost.measure(1, protocol, 1);
@@ -94,8 +95,8 @@ class ExperimentsTest {
         .isBetween((long) (100 * MILLISECOND), (long) (500 * MILLISECOND));
   }
 
-  /// C16 with slow messages or slow forced writes. With both at their limits, Zab's election alone
-  /// takes more than two timeouts, and a split vote in Raft costs two more.
+  /// Checks the invariant C16 with slow messages or slow forced writes. With both at their limits,
+  /// Zab's election alone takes more than two timeouts, and a split vote in Raft costs two more.
   @ParameterizedTest
   @CsvSource({"150, 0, 4", "500, 0, 4", "0, 100, 4", "0, 200, 4", "200, 50, 4", "500, 200, 6"})
   void leaderIsReplacedInTimeAtAnyDistance(long roundTrip, long flush, int timeouts) {
@@ -115,8 +116,9 @@ class ExperimentsTest {
     assertThat(Takeover.electionDelays(1, 3, protocol)).isBetween(4.0, 20.0);
   }
 
-  /// C16. With Multi-Paxos, any node that reaches a quorum can lead. With the other protocols, it
-  /// also needs all decided entries, which the centre of the stale star lacks.
+  /// Checks the invariant C16. With Multi-Paxos, any node that reaches a quorum can lead. With the
+  /// other protocols, it also needs all decided entries, which the central node lacks in the star
+  /// topology with a stale centre.
   @ParameterizedTest
   @EnumSource
   void writesResumeWithinFourTimeoutsIfANodeCanLead(Partition partition) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Measures the cost of transactions across groups in a healthy cluster of three nodes. One client
 /// waits for each response. Each group has a different leader.
 public final class TransactionCost {
-  /// Of one run.
+  /// The measured costs of one run.
   ///
   /// @param delays median latency of a transaction in one-way delays
   /// @param messages messages between nodes per transaction

@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CourseTest {
   private static final int WORDS_PER_MINUTE = 150;
 
-  /// The page plays the way to a note in at most this time.
+  /// The maximum time in which the lab's web page plays a scene from one note to the next.
   private static final double SECONDS_PER_NOTE = 4.5;
 
-  /// The page makes one stop of notes that are closer.
+  /// The lab's web page stops only once for notes that are closer together than this.
   private static final long SAME_MOMENT_MICROS = 1_000;
 
   @ParameterizedTest
@@ -46,8 +46,9 @@ class CourseTest {
     }
   }
 
-  /// A band leaves out a running node with a copy only while the viewer can see its answer travel.
-  /// A value that was accepted under another ballot is no copy.
+  /// Checks the bands, with which the lab's page marks the nodes that count for a quorum. A band
+  /// may omit a running node with a copy of the entry only while the viewer can see that node's
+  /// answer travel. A value that was accepted under another ballot is not a copy.
   private static void assertBandsMatchLogs(Replay moment, Step note) {
     for (var band : moment.bands()) {
       var counted =

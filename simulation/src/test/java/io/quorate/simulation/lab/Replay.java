@@ -17,10 +17,11 @@ import java.util.stream.IntStream;
 
 /// What the page shows of a recording at a time. It does not use the scene's script.
 record Replay(Recording recording, long time) {
-  /// As in `recording.js`.
+  /// How long the page still shows a quorum after it is complete. The value is the same as in
+  /// `recording.js`.
   private static final long AFTERGLOW_MICROS = 40_000;
 
-  /// The end of a scene.
+  /// Runs a scene, and returns its replay at the end of the recording.
   static Replay of(Scene scene, String protocol) {
     var recording = Lab.run(Lab.Setup.of(scene), protocol);
     assertThat(recording.violation()).isEmpty();
@@ -140,7 +141,8 @@ record Replay(Recording recording, long time) {
         - time;
   }
 
-  /// The counts that the page draws as bands, in any group.
+  /// The quorum counts of all groups that the page shows at this time, each drawn as a band over
+  /// the counted nodes.
   List<Quorum> bands() {
     var latest = new LinkedHashMap<List<Integer>, Quorum>();
     recording.quorums().stream()

@@ -22,7 +22,8 @@ class BrokenRunsTest {
   private static final Path FOLDER =
       MutantTest.ROOT.resolve("cli/src/main/resources/io/quorate/cli/lab/broken");
 
-  /// A node would stop at its own check of leaders, before the lab can show the harm.
+  /// A patch that removes a node's own check of the order of leaders. That check would stop the
+  /// node before the lab can show the harm of a bug.
   private static final Mutant.Patch UNCHECKED =
       new Mutant.Patch(
           "core/replica/src/main/java/io/quorate/replica/Participation.java",

@@ -37,7 +37,7 @@ class MutantTest {
 
   private static final int BENIGN_SEEDS = 20;
 
-  /// Distance between streams of seeds.
+  /// The distance between the first seeds of two independent series of runs.
   private static final long STREAM = 1_000_000_000L;
 
   static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");

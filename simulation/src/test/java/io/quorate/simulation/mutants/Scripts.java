@@ -73,8 +73,8 @@ final class Scripts {
     return run(List.of(selectUniqueId(test.id())));
   }
 
-  /// For a script that names an argument, such as a transcript. JUnit knows the arguments of a
-  /// method only once it runs it.
+  /// Finds the tests for a script that names an argument, such as a transcript. It runs the whole
+  /// class, because JUnit knows the arguments of a method only once it runs it.
   private List<? extends DiscoverySelector> findArgument(Mutant.Script script)
       throws ClassNotFoundException {
     return run(List.of(selectClass(loader.loadClass(OURS + script.test())))).stream()

@@ -43,7 +43,8 @@ class ContinuousBackupIT {
     Directories.recreate(home);
   }
 
-  /// The cluster must be a new one, because a restore refuses the old cluster id.
+  /// Restores a backup on all nodes of a cluster, and starts them. The cluster must be a new one,
+  /// because a restore refuses the old cluster id.
   private static void restore(Cluster cluster, Path backup) throws Exception {
     for (int node = 1; node <= cluster.size(); node++) {
       cluster.restore(node, backup).success();
@@ -100,7 +101,8 @@ class ContinuousBackupIT {
     }
   }
 
-  /// The second mistake is the first change of the restored group.
+  /// Two mistakes are undone in turn, and the second is the first change of the group that was
+  /// restored after the first.
   @Test
   void undoKeepsThePermissionsAndCanBeRepeated() throws Exception {
     var root = "--user=root:" + Homes.PASSWORD;
@@ -267,7 +269,7 @@ class ContinuousBackupIT {
     }
   }
 
-  /// 0.7.0 names the files of an archive without a prefix, and locks the file `lock`.
+  /// Version 0.7.0 names the files of an archive without a prefix, and locks the file `lock`.
   @Test
   void archiveThatAnOldCommandWritesIsRefused() throws Exception {
     try (var cluster = Cluster.of(1, "archive-old-writer").startAll()) {
@@ -357,7 +359,8 @@ class ContinuousBackupIT {
         .orElseThrow();
   }
 
-  /// A removed node takes its journal with it, so it waits for the next poll.
+  /// A removed node takes its journal with it, so it waits for the backup's next poll before it
+  /// leaves.
   @Test
   void moveOfTheOnlyReplicaLeavesNoGap() throws Exception {
     try (var cluster = Cluster.of(3, "archive-only-replica").startAll();

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Searches the bytes that nodes have stored for values that must not be readable.
 class ErasureIT {
-  /// It has no repetitions, so the first one in a compressed block stays readable.
+  /// The text to search for. It contains no repetitions, so its first occurrence in a compressed
+  /// block stays readable.
   private static final String SECRET = "Zq7xW3vKp9LmT2rB";
 
   private static final String KEPT = "Hc5nYd8sGf4JuE6a";
@@ -36,7 +37,7 @@ class ErasureIT {
     return ByteString.copyFrom(noise).concat(ByteString.copyFromUtf8(text));
   }
 
-  /// Small and large values, and keys that have the text too.
+  /// Puts small and large values that contain a text, under keys that contain it too.
   private void fill(Cluster cluster, String group, String text) {
     try (var node = Node.at(cluster.endpoint(1), group)) {
       for (int i = 0; i < 20; i++) {

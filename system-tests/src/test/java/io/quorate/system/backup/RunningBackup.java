@@ -83,7 +83,7 @@ public final class RunningBackup implements AutoCloseable {
     awaitAge("mark_age_seconds");
   }
 
-  /// The same for its copy in the bucket.
+  /// Waits until the archive's copy in the bucket has all writes that are acknowledged by now.
   void awaitUpload() throws IOException {
     awaitAge("upload_age_seconds");
   }

@@ -39,7 +39,8 @@ class CacheRestoreIT {
         .build();
   }
 
-  /// Each reader has a cache of its own, because the first one would clear it for all.
+  /// Checks that no reader gets an evicted entry after a restore. Each reader has a cache of its
+  /// own, because the first one would clear a common cache for all.
   private void check(Cluster cluster, String group, Step restore) throws Exception {
     try (var running = connect(cluster, group)) {
       var strict = cache(running, "strict", Consistency.linearizable());

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A Java client whose program ends, or whose cluster is replaced.
 class ClientLifeIT {
-  /// No wait of a test outlasts it, so a lock that becomes free was released.
+  /// A lease duration that is longer than any wait of a test, so a lock that becomes free was
+  /// released and has not expired.
   private static final Duration LONG_LEASE = Duration.ofHours(1);
 
   private static final LockListener NOBODY = new LockListener() {};
@@ -240,8 +241,8 @@ class ClientLifeIT {
     }
   }
 
-  /// As in an executable jar of Spring Boot, only the program's own kind of URL leads to the
-  /// client.
+  /// The client's jar can be reached only through a URL scheme that the program defines, as in an
+  /// executable jar of Spring Boot.
   @Test
   void locksEndWithAProgramThatNestsTheClient(@TempDir Path directory) throws Exception {
     var source =

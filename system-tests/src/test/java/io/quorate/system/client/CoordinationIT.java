@@ -105,7 +105,8 @@ class CoordinationIT {
     assertThat(status("file")).isEmpty();
   }
 
-  /// Otherwise readers that keep coming would keep a writer out.
+  /// A reader waits for an earlier writer, because readers that keep coming would otherwise keep
+  /// the writer out forever.
   @Test
   void readerWaitsForAnEarlierWriter() throws Exception {
     var reading = first.readWriteLock("fair").readLock().acquire();
@@ -194,7 +195,7 @@ class CoordinationIT {
     assertThat(said).isEmpty();
   }
 
-  /// It may learn of the loss from a refused write.
+  /// A leader may learn that it has lost the leadership from a refused write.
   @Test
   void leaderWhoseWriteIsRefusedStandsAgain() throws Exception {
     var said = new LinkedBlockingQueue<String>();

@@ -33,7 +33,7 @@ final class LargeMachine implements Machine<byte[], Integer> {
   private boolean isLoaded;
   private long saveMillis;
 
-  /// The first command fills the state.
+  /// Fills the state at the first command. Later commands change nothing.
   @Override
   public Integer apply(byte[] command, Context context) {
     var random = new Random(context.time().toEpochMilli());

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/// The public side of a local view. `ClientLocalViewTest` has the scenarios with faults.
+/// Tests the public API of a local view. `ClientLocalViewTest` has the scenarios with faults.
 class LocalViewIT {
   @AutoClose private static final EmbeddedCluster CLUSTER = EmbeddedCluster.start();
 

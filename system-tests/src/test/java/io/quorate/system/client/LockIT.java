@@ -34,7 +34,8 @@ import org.junit.jupiter.api.Test;
 
 /// The locks of the Java client, on three processes.
 class LockIT {
-  /// No wait of a test outlasts it, so a lock that becomes free was released.
+  /// A lease duration that is longer than any wait of a test, so a lock that becomes free was
+  /// released and has not expired.
   private static final Duration LEASE = Duration.ofHours(1);
 
   private static final Duration SHORT_LEASE = Duration.ofSeconds(3);

@@ -130,7 +130,7 @@ class PythonAndGoIT {
     }
   }
 
-  /// Changes something just before the first call of a method.
+  /// Returns a fault for the proxy that runs `change` just before the first call of a method.
   private static CallProxy.Fault before(String method, Runnable change) {
     var isChanged = new AtomicBoolean();
     return (name, send) -> {
@@ -211,7 +211,8 @@ class PythonAndGoIT {
     assertEachWriteTookEffectOnce();
   }
 
-  /// The attempts arrive just after the cancellation, while session and lock still exist.
+  /// The delayed attempts of a write reach the node just after the client has cancelled it, while
+  /// the session and the lock still exist.
   @ParameterizedTest
   @CsvSource({"PYTHON,Put,shop", "PYTHON,Commit,sold", "GO,Txn,invoice", "GO,Commit,sold"})
   void cancelsAWriteBeforeItReportsAFailure(Language language, String write, String key)
@@ -258,7 +259,8 @@ class PythonAndGoIT {
     assertEachWriteTookEffectOnce();
   }
 
-  /// The node wakes up with the first attempt, after another client has overwritten the second.
+  /// A paused node resumes with the first attempt of a write, after the second attempt has
+  /// succeeded and another client has overwritten its value.
   @ParameterizedTest
   @EnumSource
   void pausedNodeDoesNotApplyAWriteAgain(Language language) throws Exception {
@@ -345,7 +347,8 @@ class PythonAndGoIT {
     assertThat(keys()).contains("sold=1/1", "apples=9/3");
   }
 
-  /// The new key has the revision of the old one, so only the group's number tells them apart.
+  /// In the group that was created again, the key has the same revision as before, so only the
+  /// group's number tells the two keys apart.
   @ParameterizedTest
   @EnumSource
   void transactionNoticesAGroupThatWasCreatedAgain(Language language) throws Exception {

@@ -104,7 +104,8 @@ class TransactionIT {
     assertThat(get("default", "range-result")).isEqualTo("2");
   }
 
-  /// It would otherwise never find a moment without other writes.
+  /// A slow transaction must reserve its keys, because it would otherwise never find a moment
+  /// without conflicting writes.
   @Test
   void slowTransactionMakesProgress() throws Exception {
     var fast = QuorateClient.connect(cluster.endpoints().split(","));
@@ -134,7 +135,7 @@ class TransactionIT {
     }
   }
 
-  /// Its keys are reserved for two seconds only.
+  /// The keys of a transaction are reserved for only two seconds, and this function takes longer.
   @Test
   void functionThatOutlastsItsReservationIsCommitted() {
     var runs = new AtomicInteger();
@@ -194,7 +195,8 @@ class TransactionIT {
     assertThat(get("orders", "key")).isEmpty();
   }
 
-  /// A function may rely on what transactions keep true, here that a key exists in one group.
+  /// A transaction's function may rely on invariants that all transactions maintain, here that a
+  /// key exists in one of two groups.
   @Test
   void functionThatSawTwoMomentsRunsAgain() {
     quorate.inGroup("orders").put("moving", "1");
@@ -215,7 +217,8 @@ class TransactionIT {
     assertThat(runs).hasValue(2);
   }
 
-  /// Then the revision of the first read is in the new group's future.
+  /// After the group is created again, the revision of the transaction's first read is a future
+  /// revision of the new group.
   @Test
   void functionRunsAgainWhenItsGroupWasCreatedAgain() {
     quorate.groups().create("temporary");

@@ -160,7 +160,7 @@ class CommandsIT {
     assertThat(Files.readAllBytes(file)).containsExactly(0xff, 0, 'a', '\n');
   }
 
-  /// Without a locale, as under cron and systemd, with and without the launcher.
+  /// Runs the command without a locale, as cron and systemd do, both with and without the launcher.
   @Test
   void keysKeepTheirBytesWithoutALocale() throws Exception {
     var umlauts = List.of("$(printf 'umlaut/k\\303\\244se')", "$(printf 'umlaut/k\\303\\266se')");
@@ -266,7 +266,8 @@ class CommandsIT {
     assertThat(dead.err()).contains("cannot connect to 127.0.0.1:1: connection refused");
   }
 
-  /// For commands that show all nodes by default.
+  /// Commands that show all nodes by default need the addresses of all members from a single
+  /// endpoint.
   @Test
   void memberAddressesAreFoundThroughOneNode() {
     try (var client = QuorateClient.connect(List.of(endpoint))) {

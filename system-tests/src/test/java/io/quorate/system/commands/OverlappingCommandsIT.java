@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OverlappingCommandsIT {
   @TempDir Path directory;
 
-  /// The second command changes nothing, and succeeds once the first one was killed.
+  /// Asserts that a second command changes nothing while the first one writes the file, and
+  /// succeeds once the first one has been killed.
   private static void assertWaitsItsTurn(List<String> second, Path unfinished) throws Exception {
     try (var first = ExclusiveFile.take(unfinished, unfinished)) {
       first.channel().write(ByteBuffer.allocate(1_000_000));

@@ -27,8 +27,9 @@ class RecommendationIT {
   private static final List<String> REGIONS = List.of("eu", "us-east", "asia");
   private static final int CALLS = 7;
 
-  /// Disks and processing add to the simulated time. Both margins together are less than the 20 ms
-  /// by which the round trips differ, so a call that takes another way fails the test.
+  /// How much slower than predicted a call may be, because disks and processing add to the
+  /// simulated time. This margin and the one for faster calls are together less than the 20 ms by
+  /// which the round trips differ, so a call that takes another route fails the test.
   private static final double MAX_SLOWER_MILLIS = 14;
 
   private static final double MAX_FASTER_MILLIS = 5;
@@ -92,7 +93,8 @@ class RecommendationIT {
     }
   }
 
-  /// Measures again until the leader is in its zone, and no other work on the host interferes.
+  /// Waits until reads and writes take the predicted times. It measures repeatedly, because the
+  /// leader may not be in its zone yet, and other work on the host may interfere.
   private static void awaitTimes(Cluster cluster, Choice.Times predicted) {
     var endpoint = cluster.endpoint(1 + REGIONS.indexOf(predicted.region()));
     try (var node = QuorateClient.connect(endpoint).within(PATIENCE)) {

@@ -23,8 +23,8 @@ class RestoredRevisionsIT {
 
   @TempDir Path folder;
 
-  /// @param lost a revision after the backup, which has revision 2
-  /// @return the next token
+  /// @param lost a revision that was written after the backup, which ends at revision 2
+  /// @return the revision of a new write, which serves as the next fencing token
   private static long assertContinuesAbove(QuorateClient group, long lost) {
     assertThat(group.get(TOKEN.at(2)).keyValues().getFirst().value()).hasToString("saved");
     assertThatThrownBy(() -> group.get(TOKEN.at(lost))).hasMessageContaining("compacted");
@@ -83,7 +83,8 @@ class RestoredRevisionsIT {
       cluster.awaitReady(1);
       try (var client = cluster.connect()) {
         assertThat(client.put("token", "").revision()).isGreaterThan(seen + 1_000);
-        // A store has one gap, so the history before the previous restore is gone.
+        // A store keeps only one gap in its revisions, so the history before the previous restore
+        // is gone.
         assertThatThrownBy(() -> client.get(TOKEN.at(2))).hasMessageContaining("compacted");
         assertThat(client.inGroup("orders").get("token")).isPresent();
       }

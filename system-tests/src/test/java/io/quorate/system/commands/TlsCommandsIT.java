@@ -80,7 +80,8 @@ class TlsCommandsIT {
     return Cluster.run(words);
   }
 
-  /// The timeout is longer than a test waits for a command.
+  /// Asserts that a command fails with the given cause. The command's own timeout is longer than a
+  /// test waits for it, so it must fail before that timeout.
   private void fails(String address, String arguments, String cause) throws Exception {
     var ran = run(address, arguments);
     assertThat(ran.exit()).as(ran.err()).isPositive();

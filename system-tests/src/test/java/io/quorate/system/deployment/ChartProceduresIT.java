@@ -127,7 +127,7 @@ class ChartProceduresIT {
     }
   }
 
-  /// The bucket is on the node of the rig.
+  /// The S3 server with the bucket runs on the node of the test's Kubernetes cluster.
   @Test
   void lostSiteIsRestoredFromTheBucket() throws Exception {
     assumeTrue(Namespace.isOnRig(), "it needs the rig");
@@ -206,7 +206,8 @@ class ChartProceduresIT {
     }
   }
 
-  /// As the pod of kubeadm does, and as `docker run IMAGE etcd` does. The pods name no user.
+  /// The image is started with the command `etcd`, as in kubeadm's pod, and with the argument
+  /// `etcd`, as in `docker run IMAGE etcd`. The pods name no user.
   @Test
   void imageRunsTheCommandEtcd() throws Exception {
     try (var shop = Namespace.create("etcd-command")) {

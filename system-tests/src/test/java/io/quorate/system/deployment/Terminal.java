@@ -20,7 +20,8 @@ import org.awaitility.Awaitility;
 /// Runs an operator's commands with bash, and keeps a transcript. A script ends at its first
 /// failure.
 class Terminal {
-  /// A rolling restart takes minutes, and Kubernetes retries with a long backoff.
+  /// The time limit for slow operations. A rolling restart takes minutes, and Kubernetes retries
+  /// with a long backoff.
   static final Duration LONG_WAIT = PATIENCE.multipliedBy(10);
 
   final Path directory;

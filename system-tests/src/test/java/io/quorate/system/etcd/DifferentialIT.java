@@ -85,7 +85,8 @@ class DifferentialIT {
     }
   }
 
-  /// The neighbour sends requests of the same kind, with the same keys and leases.
+  /// Meanwhile, the owner of another group sends requests of the same kind, with the same keys and
+  /// leases.
   @Test
   void anOwnerSeesAnEtcdOfItsOwn() throws Exception {
     try (var etcd = new Etcd("differential-etcd-home");

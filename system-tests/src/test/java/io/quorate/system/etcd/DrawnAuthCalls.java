@@ -63,7 +63,7 @@ final class DrawnAuthCalls {
     return AuthenticateRequest.newBuilder().setName(user).setPassword(pick(PASSWORDS)).build();
   }
 
-  /// Calls that give rights are more frequent than those that take them.
+  /// Draws the next call. Calls that grant rights are more frequent than those that revoke them.
   Message next() {
     var user = name(USERS);
     var role = name(ROLES);

@@ -53,7 +53,7 @@ final class DrawnCalls {
   private static final ByteString ZERO = bytes("\0");
   private static final long[] LEASES = {1, 2, 3, -5, 1L << 40};
 
-  /// The leases with locks and elections.
+  /// The ids of the leases that are used for locks and elections.
   private static final long[] OWNERS = {1, -5};
 
   private static final long[] TTLS = {600, 1_000, 5_000, 9_000_000_000L, 9_000_000_001L};
@@ -64,7 +64,7 @@ final class DrawnCalls {
   private long compacted = -1;
   private int nextValue;
 
-  /// The leases that may have a key as an owner.
+  /// The leases that may currently have a key in a lock or an election.
   private final Set<Long> locked = new HashSet<>();
 
   /// Whether puts may ignore the value or the lease. Not together with deletes: etcd 3.4.23 panics
@@ -155,7 +155,8 @@ final class DrawnCalls {
     return choice < 95 ? lease() : owner();
   }
 
-  /// A call for a lock or an election of which each lease has its own, so that no call waits.
+  /// Draws a call for a lock or an election. Each lease has its own lock or election, so that no
+  /// call waits.
   private Message owner() {
     long lease = pick(OWNERS);
     var name = bytes("o" + lease);
@@ -220,7 +221,7 @@ final class DrawnCalls {
       range.setRevision(revision());
     }
     if (chance(0.4)) {
-      // One more than the highest number (etcd-31).
+      // Sometimes allows a sort order or target one above the highest valid number (etcd-31).
       int beyond = asToday && chance(0.1) ? 1 : 0;
       range
           .setSortOrderValue(random.nextInt(3 + beyond))

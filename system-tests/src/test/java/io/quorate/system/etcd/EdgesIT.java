@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What few of etcd's clients rely on.
+/// Tests details of etcd's behaviour that only a few of its clients rely on.
 class EdgesIT {
   private static String line(InputStream in) throws IOException {
     var line = new StringBuilder();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests leases, locks and elections in a three-node cluster with Debian's `etcdctl` and jetcd.
 class LeaseIT {
-  /// The shortest that the nodes grant.
+  /// The shortest TTL, in seconds, that the nodes grant.
   private static final int SHORT_TTL = 3;
 
   private static @Nullable Cluster cluster;
@@ -202,7 +202,7 @@ class LeaseIT {
       await(client.getKVClient().put(key, key, PutOption.builder().withLeaseId(id).build()));
       var renewals = new ConcurrentLinkedQueue<Long>();
       try (var _ = leases.keepAlive(id, new Collecting(renewals))) {
-        // jetcd renews after a third of the TTL, so these outlast it.
+        // jetcd renews after a third of the TTL, so five renewals take longer than the TTL.
         Awaitility.await().until(() -> renewals.size() > 4);
         assertThat(renewals).containsOnly((long) SHORT_TTL);
         var answer = await(leases.timeToLive(id, LeaseOption.builder().withAttachedKeys().build()));

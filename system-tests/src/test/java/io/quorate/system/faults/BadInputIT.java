@@ -257,7 +257,7 @@ class BadInputIT {
     }
   }
 
-  /// No reserve helps against another program.
+  /// Another program fills the disk completely, which the node's reserve cannot prevent.
   @Test
   @Tag(Suite.SAFETY)
   void failedWriteStopsTheNode() throws Exception {
@@ -292,7 +292,8 @@ class BadInputIT {
     }
   }
 
-  /// Writes to the open files would go on succeeding.
+  /// A node must notice that its files were deleted, although writes to its open files would go on
+  /// succeeding.
   @Test
   void nodeStopsWhenAllItsFilesAreDeleted() throws Exception {
     assertStopsWithout("glob:**");

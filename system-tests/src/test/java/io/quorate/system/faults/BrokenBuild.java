@@ -30,7 +30,7 @@ enum BrokenBuild {
     this.removed = removed;
   }
 
-  /// The changed source. It fails if the statement to remove is no longer there.
+  /// Returns the source file with the bug. Fails if the statement to remove is no longer there.
   String source() throws IOException {
     var source = Files.readString(Built.ROOT.resolve(file));
     assertThat(source).as("the source for %s", this).containsOnlyOnce(removed);

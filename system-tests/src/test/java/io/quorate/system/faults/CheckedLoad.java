@@ -23,7 +23,7 @@ import org.awaitility.Awaitility;
 final class CheckedLoad implements AutoCloseable {
   private static final int SHARED_KEYS = 5;
 
-  /// The calls of each kind that show that the cluster works.
+  /// How many further calls of each kind must succeed to show that the cluster works.
   private static final int PROGRESS = 100;
 
   private final Cluster cluster;

@@ -54,7 +54,7 @@ final class Container implements AutoCloseable {
         .sum();
   }
 
-  /// Its processes must have ended.
+  /// Deletes the cgroups. The container's processes must have ended.
   @Override
   public void close() throws IOException {
     Files.delete(memory);

@@ -70,7 +70,8 @@ class DamagedSenderIT {
     cluster.command("member", "replace", "n" + node).success();
   }
 
-  /// Both others are damaged, so the new node gets no copy at all unless entries replace the files.
+  /// Both remaining nodes have a damaged manifest, so the new node gets no copy at all unless they
+  /// send the store's entries instead of its files.
   @Test
   void entriesReplaceADamagedManifest() throws Exception {
     try (var cluster = Cluster.of(3, "damaged-manifest").startAll()) {

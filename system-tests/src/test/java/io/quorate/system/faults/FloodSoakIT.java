@@ -56,7 +56,7 @@ class FloodSoakIT {
   private static final String TRANSACTIONS = "transactions";
   private static final String LONG_KEYS = "long-keys";
 
-  /// The log of a leadership that has ended without a planned hand-over.
+  /// Matches the log line for a leadership that has ended without a planned hand-over.
   private static final Pattern LOST_LEADERSHIP =
       Pattern.compile("no leader in .*(started an election|no quorum answered|does not respond)");
 

@@ -39,7 +39,8 @@ class ForwardingIT {
     }
   }
 
-  /// Proves that the calls so far were forwarded.
+  /// Asserts that a node has no replica of the home group yet, which proves that the calls so far
+  /// were forwarded.
   private static void assertLacksTheHome(Cluster cluster, int node) {
     assertThat(cluster.log(node))
         .contains("group shop: this node is receiving a snapshot")

@@ -248,8 +248,8 @@ class FullDiskIT {
 
       deleteAndCompact(cluster, 1);
 
-      // The node stops when a quarter is dead. That frees a ninth of 150 MiB, beside 24 MiB of
-      // reserve.
+      // The node stops reclaiming space when only a quarter of the files is dead. That frees a
+      // ninth of 150 MiB, in addition to the 24 MiB of the reserve.
       var disk = Files.getFileStore(cluster.data(1));
       Awaitility.await("the space returns")
           .atMost(PATIENCE)

@@ -122,7 +122,7 @@ class HeavyCallersIT {
     return answer.response();
   }
 
-  /// Cancels the call after its first response.
+  /// Makes a call, and cancels it after its first response.
   private CompletableFuture<Answer> call(String token, String method, Bytes request) {
     var descriptor =
         MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
@@ -173,7 +173,7 @@ class HeavyCallersIT {
     return JsonFormat.printer().omittingInsignificantWhitespace().print(message);
   }
 
-  /// Empty if the request cannot be sent as JSON.
+  /// Returns the request as JSON, or empty if it cannot be sent as JSON.
   private static Optional<String> json(HeavyRequest request) {
     try {
       return request.shape().equals("unknown groups") || Routes.of(request.methodName()).isEmpty()
@@ -204,8 +204,9 @@ class HeavyCallersIT {
     }
   }
 
-  /// Together they are larger than the heap, and each waits for its password to be checked. Read
-  /// buffers that are not counted exhaust the direct memory, but seldom in the first round.
+  /// The login requests are together larger than the heap, and each waits for its password to be
+  /// checked. The test is repeated because read buffers that the node failed to count would exhaust
+  /// the direct memory, but seldom in the first round.
   @RepeatedTest(4)
   void largeLoginsAreRefused() {
     var login = AuthenticateRequest.newBuilder().setName("user").setPassword("x".repeat(1_000_000));

@@ -56,13 +56,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class HostileClientIT {
   private static final int MIB = 1 << 20;
 
-  /// Netty takes direct memory in chunks of 4 MiB, and the node loads classes and fills caches.
+  /// How much memory a node may hold beyond its accounts. Netty takes direct memory in chunks of 4
+  /// MiB, and the node loads classes and fills caches.
   private static final long SLACK_BYTES = 12 * MIB;
 
   private static final RangeRequest LARGE =
       RangeRequest.newBuilder().setKey(copyFromUtf8("large")).build();
 
-  /// The requests that make the node hold most.
+  /// By method, the request that makes the node hold the most memory.
   private static final Map<String, MessageLite> SAMPLES =
       Map.of(
           "etcdserverpb.KV/Range", LARGE,
@@ -87,7 +88,8 @@ class HostileClientIT {
                   .setFileContainingSymbol("quorate.v1.Groups")
                   .build());
 
-  /// Their sample is the empty request, because no request gets a large answer in this cluster.
+  /// The methods that are tested with the empty request, because no request to them gets a large
+  /// answer in this cluster.
   private static final Set<String> WITH_EMPTY_SAMPLE =
       Set.of(
           """
@@ -334,7 +336,7 @@ class HostileClientIT {
         connection -> connection.write(post("/v3/watch", watch.length()) + watch));
   }
 
-  /// The socket takes the first responses, so each connection asks for many.
+  /// The socket's buffer absorbs the first responses, so each connection asks for many.
   @Test
   void pagesThatAreNotRead() throws Exception {
     for (int i = 0; i < 150; i++) {

@@ -16,7 +16,8 @@ final class Judge implements AutoCloseable {
   static final int RIGHT = 0;
   static final int WRONG = 1;
 
-  /// For the last put, the watchers and Porcupine's search.
+  /// The time limit for the verdict, which covers the last put, the watchers and Porcupine's
+  /// search.
   private static final Duration VERDICT_TIME = Duration.ofMinutes(5);
 
   private final Path out;

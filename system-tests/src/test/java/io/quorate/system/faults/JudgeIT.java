@@ -84,7 +84,8 @@ class JudgeIT {
     }
   }
 
-  /// The control: each of the three checks can fail, and a failure leaves its evidence.
+  /// A negative control: with two separate clusters, each of the judge's three checks must fail and
+  /// leave its evidence.
   @Test
   void twoSeparateClustersAreWrong() throws Exception {
     try (var one = Cluster.of(1, "judge-control").startAll();

@@ -34,7 +34,8 @@ final class JudgeRun {
   /// The writes that have to succeed before the next fault.
   private static final int PROGRESS = 30;
 
-  /// The same in a group with local reads, whose traffic has few writes.
+  /// The writes that have to succeed before the next fault in a group with local reads, whose
+  /// traffic has few writes.
   private static final int SLOW_PROGRESS = 5;
 
   private static final int DELAY_MILLIS = 120;
@@ -45,15 +46,18 @@ final class JudgeRun {
   /// The group that is judged.
   enum Layout {
     DEFAULT("default"),
-    /// `default`, with its nodes in three regions. It meets only faults of the network.
+    /// The judged group is `default`, with its nodes in three regions. It meets only network
+    /// faults.
     DISTANT("default"),
-    /// On three of the four nodes, so that one node forwards.
+    /// The judged group is on three of the four nodes, so that one node forwards.
     PLACED("judged", "-group=judged"),
-    /// Also on three nodes. Its owner logs in, and names no group.
+    /// The judged group is a user's home, on three of the four nodes. Its owner logs in, and names
+    /// no group in its calls.
     HOME("home", "-user=%s:%s".formatted(OWNER, Homes.PASSWORD)),
-    /// With local reads, a voter in each of three regions, and a learner.
+    /// The judged group has local reads, a voter in each of three regions, and a learner.
     LOCAL_READS("judged", "-group=judged"),
-    /// The same without faults, but one voter runs [BrokenBuild#NO_DELAY]. The judge must object.
+    /// The judged group has local reads and meets no faults, but one voter runs
+    /// [BrokenBuild#NO_DELAY]. The judge must report a violation.
     ONE_DOES_NOT_WAIT("judged", "-group=judged");
 
     private final String group;

@@ -63,7 +63,8 @@ class KillIT {
     }
   }
 
-  /// A busy machine needs more time for the same numbers.
+  /// Whether the run continues. It goes beyond its planned duration if a busy machine has not yet
+  /// reached the minimum numbers of kills and calls.
   private boolean goesOn(Ledger ledger, long seconds) {
     return ledger.violations().isEmpty()
         && (seconds < SECONDS || (seconds < Math.max(4L * SECONDS, 120) && !isEnough(ledger)));

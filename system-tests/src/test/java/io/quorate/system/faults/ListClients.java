@@ -92,7 +92,7 @@ final class ListClients {
     } catch (QuorateException.Refused e) {
       runs.getLast().onAborted();
     } catch (QuorateException e) {
-      // It took effect in all groups or in none.
+      // The outcome is unknown, but the transaction took effect either in all groups or in none.
     }
   }
 

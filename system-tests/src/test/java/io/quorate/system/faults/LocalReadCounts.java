@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 
-/// Shows that a judged history includes local reads. Under constant writes it would have none.
+/// Counts the local reads of each node, to show that a checked history includes some. Under
+/// constant writes, it would have none.
 final class LocalReadCounts {
   private final List<String> endpoints = new ArrayList<>();
 

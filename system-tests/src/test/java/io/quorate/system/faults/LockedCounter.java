@@ -42,7 +42,7 @@ final class LockedCounter implements AutoCloseable {
           held.guarded().put(KEY, Long.toString(next));
           written.add(next);
         } catch (QuorateException e) {
-          // The number may be written or not.
+          // It is unknown whether the number was written.
         } catch (InterruptedException e) {
           return;
         }

@@ -79,7 +79,7 @@ class LostQuorumIT {
         written = content(client);
       }
 
-      // The flag stays in the manifest.
+      // The node restarts with the flag still set, as when it stays in a pod's manifest.
       cluster.kill(1);
       cluster.start(1, FORCE);
       cluster.awaitLog(1, "ignored --force-new-cluster");

@@ -86,7 +86,8 @@ class MoveJudgeIT {
     }
   }
 
-  /// The control: an operator overrides the check of etcd's address, and disarms its alarm.
+  /// A negative control, in which the check must fail: an operator overrides the check of etcd's
+  /// address, and disarms its alarm.
   @Test
   @Timeout(900)
   void etcdThatIsLeftServingIsWrong() throws Exception {

@@ -20,7 +20,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A start that is refused names the file, and changes nothing. So putting the files back helps.
+/// A node whose files were moved refuses to start, names the file, and changes nothing. So putting
+/// the files back repairs it.
 class MovedFilesIT {
   private static final String SEGMENTS = "--segment-bytes=1048576";
   private static final List<String> GROUPS = List.of("default", "orders");

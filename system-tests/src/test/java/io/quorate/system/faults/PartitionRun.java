@@ -21,7 +21,7 @@ import org.awaitility.Awaitility;
 
 /// The program of [PartitionIT] on the private network. It exits with 1 if a check failed.
 final class PartitionRun {
-  /// Each has the protocol of its name.
+  /// The names of the groups. Each group runs the protocol that it is named after.
   private static final List<String> GROUPS = List.of("paxos", "raft", "zab");
 
   private static final int BANK_CLIENTS = 2;

@@ -121,7 +121,8 @@ class PlacementIT {
     awaitBalance(cluster);
   }
 
-  /// The other nodes get its replicas, and it gets its share again when it returns.
+  /// Kills a node, and checks that the other nodes take over its replicas, and that it gets its
+  /// share again when it returns.
   private static void loseNode(Cluster cluster, Load load) throws Exception {
     cluster.kill(5);
     load.awaitProgress();
@@ -158,7 +159,7 @@ class PlacementIT {
         });
   }
 
-  /// No command takes a node without a replica for a problem.
+  /// Checks that no command reports a node without a replica of a group as a problem.
   private static void checkCommands(Cluster cluster) throws Exception {
     assertThat(cluster.awaitSuccess("status", "--map")).contains("(zone)", "L leader");
     assertThat(run(cluster, "group", "list").success()).contains("REPLICAS");

@@ -30,7 +30,8 @@ final class RawCalls implements AutoCloseable {
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
   }
 
-  /// Ignores that the node has closed the connection, because it may evict such a client.
+  /// Writes bytes to the socket. It ignores a connection that the node has closed, because the node
+  /// may evict such a client.
   RawCalls write(byte[] bytes) {
     try {
       socket.getOutputStream().write(bytes);
@@ -52,7 +53,7 @@ final class RawCalls implements AutoCloseable {
     return this;
   }
 
-  /// Its calls are those of a user from now on.
+  /// Makes all later calls on this connection with a user's token.
   RawCalls withToken(String ofUser) {
     token = ofUser;
     return this;

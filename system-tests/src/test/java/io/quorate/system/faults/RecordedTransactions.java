@@ -40,7 +40,8 @@ import org.awaitility.Awaitility;
 final class RecordedTransactions implements AutoCloseable {
   static final List<String> GROUPS = List.of("a", "b", "c");
 
-  /// In each group. At most ten, so that no key is a prefix of another.
+  /// The number of keys in each group. It must be at most ten, so that no key is a prefix of
+  /// another.
   private static final int KEYS = 8;
 
   private static final int WRITERS = 5;

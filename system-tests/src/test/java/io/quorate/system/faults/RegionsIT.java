@@ -122,7 +122,8 @@ class RegionsIT {
           Cluster.quorate("member", "retire", "n1", "n9", "--endpoints=" + cluster.endpoint(3));
       assertThat(Cluster.run(mistyped).err()).contains("no node \"n9\", so none was retired");
 
-      // Without the command, the old side continues, as it must after a drill.
+      // Without `member retire`, the nodes of the old cluster continue to serve, as they must after
+      // a disaster drill.
       PrivateNetwork.heal();
       cluster.awaitLog(3, "refused a peer");
       larger.put("still", "lost");
@@ -137,7 +138,7 @@ class RegionsIT {
       List.of(1, 2).forEach(node -> cluster.awaitLog(node, "it is retired"));
       assertThat(atSurvivor(cluster, "member", "retire")).contains("retired, and out of service");
 
-      // They stay retired, also out of the new cluster's reach.
+      // The old nodes stay retired, even if they restart out of the new cluster's reach.
       PrivateNetwork.isolate(3);
       for (int node : List.of(1, 2)) {
         cluster.kill(node);

@@ -46,7 +46,8 @@ class RestartInTurnsIT {
   }
 
   /// At a restart, a node resolves the names of its peers early, to decide whether it warms up. The
-  /// JVM must not keep these answers. The option stretches its default of 30 seconds.
+  /// JVM must not keep these answers. The test raises the lifetime of the JVM's DNS cache from its
+  /// default of 30 seconds to an hour.
   @Test
   void restartedNodesFindEachOtherAsSoonAsTheirNamesAreRight(@TempDir Path home) throws Exception {
     var hosts = Files.writeString(home.resolve("hosts"), "127.0.0.1 peer.test\n");

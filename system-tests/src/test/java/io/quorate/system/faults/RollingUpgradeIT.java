@@ -103,7 +103,8 @@ class RollingUpgradeIT {
     assertThat(RunningBackup.json("list", archive).getAsJsonArray("gaps")).isEmpty();
   }
 
-  /// Restores a group, whose revision must jump also while a node knows no gaps.
+  /// Restores a group, and checks that its revision jumps ahead, even while some node does not
+  /// support gaps in revisions.
   ///
   /// @return the notes of the command
   private static String restoreCopy(Cluster cluster, QuorateClient client, Path folder)

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// an acknowledged write was lost.
 final class SoakOwner implements Callable<String>, AutoCloseable {
   enum Habit {
-    /// Writes little, and tries another node once a call has failed.
+    /// An owner that writes little, and tries another node once a call has failed.
     QUIET,
     COMPACTS_IN_TIME,
-    /// Compacts only when its quota refuses a write.
+    /// An owner that compacts only when its quota refuses a write.
     FILLS_ITS_HOME
   }
 
@@ -45,7 +45,7 @@ final class SoakOwner implements Callable<String>, AutoCloseable {
   private static final List<Integer> SIZES = List.of(200, 8_000, 100_000);
   private static final int WRITES_PER_LIST = 250;
 
-  /// Longer than a node waits for a reader.
+  /// How long the owner stops reading a snapshot. This is longer than a node waits for a reader.
   private static final Duration STALL = Duration.ofSeconds(80);
 
   private final Cluster cluster;

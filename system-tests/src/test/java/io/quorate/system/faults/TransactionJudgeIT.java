@@ -24,7 +24,8 @@ class TransactionJudgeIT {
   private static final int ROUNDS = Integer.getInteger("judge.rounds", 1);
   private static final List<Integer> NO_DELAYS = List.of(0, 0, 0);
 
-  /// Milliseconds, by group. While a transaction waits for the last group, others can overtake it.
+  /// The delay of local reads for each group, in milliseconds. While a transaction waits for the
+  /// last group, others can overtake it.
   private static final List<Integer> UNEQUAL_DELAYS = List.of(10, 20, 120);
 
   private final Random random = new Random(Long.getLong("judge.seed", 1));

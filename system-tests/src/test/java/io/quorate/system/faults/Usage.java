@@ -66,7 +66,8 @@ final class Usage {
     return growth(sample -> sample.disk.stream().mapToDouble(Double::doubleValue).sum());
   }
 
-  /// The same for the memory of one node.
+  /// The mean memory use of one node in the last quarter of the run, divided by that in the third
+  /// quarter.
   double memoryGrowth(int node) {
     return growth(sample -> sample.memory.get(node - 1));
   }

@@ -85,7 +85,7 @@ class ValueFilesIT {
     }
   }
 
-  /// Each value first goes to RocksDB, and is then moved.
+  /// Each value first goes to RocksDB, and is then moved to a value file.
   @Test
   void movedValuesCountOnceForTheQuota() throws Exception {
     var quota = "--quota-backend-bytes=" + LIVE_BYTES * 5 / 4;

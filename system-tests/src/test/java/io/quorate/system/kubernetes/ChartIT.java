@@ -186,7 +186,8 @@ class ChartIT {
         .contains("give each group a port of its own");
   }
 
-  /// The ten pods are those of the nodes, of both backups, and of seven jobs.
+  /// The eleven pod templates are those of the nodes, of the backups, and of the chart's other
+  /// jobs.
   @Test
   void sharedValuesReachEveryPod() throws Exception {
     var values = "--values=src/test/resources/chart/optional-values.yaml";

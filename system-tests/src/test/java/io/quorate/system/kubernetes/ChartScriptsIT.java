@@ -185,7 +185,8 @@ class ChartScriptsIT {
     assertThat(data.resolve("latest")).doesNotExist();
   }
 
-  /// Real nodes with the same flags have the same cluster id, as the pods of a reinstalled release.
+  /// Real nodes that start empty with the same flags get the same cluster id again, as the pods of
+  /// a reinstalled Helm release do.
   @Test
   void backupsOfAnEarlierInstallationAreNeverDeleted() throws Exception {
     try (var cluster = Cluster.of(1, "chart-retention").startAll()) {
@@ -288,7 +289,7 @@ class ChartScriptsIT {
     run("mkdir \"$5\"", "restore.sh", "other", "claim/other").success();
   }
 
-  /// A release of 0.8.0 has no installed values.
+  /// A Helm release of version 0.8.0 has not recorded its installed values, so they are empty.
   @ParameterizedTest
   @CsvSource({
     "'', safe, '', 3, defaults=legacy",

@@ -281,7 +281,7 @@ class CutOverIT {
     }
   }
 
-  /// The alarm does not stop these changes.
+  /// The alarm that pauses etcd's writes does not stop changes of users or members.
   @ParameterizedTest
   @CsvSource({"3.4, user passwd", "3.7, user delete", "3.7, member add"})
   void changeDuringTheStopCommandKeepsTheGroupClosed(String version, String change)

@@ -91,7 +91,8 @@ class FollowIT {
     }
   }
 
-  /// A member of 3.5 would pass a call on to the others that they cannot apply.
+  /// During etcd's upgrade, a member of version 3.5 would pass on a call that the members of 3.4
+  /// cannot apply.
   @Test
   void etcdSurvivesItsUpgradeWhileItIsFollowed() throws Exception {
     try (var move = new Move("follow-upgrade", "3.4", 3, "default").start()) {

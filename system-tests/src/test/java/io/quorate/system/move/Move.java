@@ -56,7 +56,8 @@ public final class Move implements AutoCloseable {
     }
   }
 
-  /// Both sides then need the certificate `client`, and have the certificate `server`.
+  /// Turns on mutual TLS. etcd and Quorate then both present the certificate `server`, and the
+  /// commands use the certificate `client`.
   public CertificateDirectory useTls() throws IOException {
     certificates = CertificateDirectory.open(directory.resolve("certificates"));
     var end = Instant.now().plus(Duration.ofDays(365));
@@ -186,7 +187,7 @@ public final class Move implements AutoCloseable {
     return line;
   }
 
-  /// Needs [#useTls].
+  /// Puts a key through etcd's v2 API. It needs an earlier call of [#useTls].
   public void putKeyOfV2() throws IOException, InterruptedException {
     var curl = new ArrayList<>(List.of("curl", "--fail", "--noproxy", "*", "-XPUT", "-dvalue=1"));
     options.forEach(option -> curl.addAll(List.of(option.split("=", 2))));

@@ -77,7 +77,7 @@ class PatroniMoveIT {
     return rows;
   }
 
-  /// With its revisions and its lease.
+  /// Returns Patroni's leader key as JSON, with its revisions and its lease.
   private static String leaderKey(Move move) throws Exception {
     return move.etcdctl("get", "/service/shop/leader", "-w=json")
         .success()

@@ -186,7 +186,8 @@ class ConsensusOptionsIT {
     assertThat(withoutFollowers(nodes).get("a")).isPresent();
   }
 
-  /// The largest drift leaves a quarter of a millisecond of two minutes.
+  /// Asserts that the leader cannot serve a linearizable read without its followers. With the
+  /// largest clock drift, only a quarter of a millisecond of a two-minute lease is usable.
   private static void leaderCannotReadAlone(LocalNodes nodes) throws Exception {
     withoutFollowers(nodes);
     // The Java client would repeat the read.
@@ -200,7 +201,8 @@ class ConsensusOptionsIT {
     }
   }
 
-  /// The read shows that a follower has confirmed a round, with which a lease begins.
+  /// Stops both followers, and returns a client of the leader. A read before that shows that a
+  /// follower has confirmed a heartbeat round, which starts the leader lease.
   private static QuorateClient withoutFollowers(LocalNodes nodes) throws InterruptedException {
     var client = nodes.client(1);
     client.put("a", "b");
@@ -211,7 +213,8 @@ class ConsensusOptionsIT {
   }
 
   /// Grows a cluster to three nodes. The first one leads without an election, for which a new
-  /// cluster would have to wait as long as a lease lasts. With two, it would always read alone.
+  /// cluster would have to wait as long as a lease lasts. With only two nodes, the leader could
+  /// always confirm reads alone.
   private static void grown(LocalNodes nodes, String... flags) throws Exception {
     var all = new ArrayList<>(List.of(flags));
     all.add(STEADY);

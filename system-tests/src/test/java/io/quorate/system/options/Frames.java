@@ -23,7 +23,7 @@ final class Frames implements AutoCloseable {
   private final Socket socket;
   private final DataInputStream in;
 
-  /// The node's settings.
+  /// The payload of the node's SETTINGS frame.
   final ByteBuffer settings;
 
   Frames(int port) throws IOException {
@@ -39,7 +39,7 @@ final class Frames implements AutoCloseable {
     send(PING, 0, Long.BYTES);
   }
 
-  /// The payload consists of zeros.
+  /// Sends a frame whose payload consists of zeros.
   private void send(int type, int flags, int length) throws IOException {
     var frame = ByteBuffer.allocate(9 + length).putInt(length << 8 | type).put((byte) flags);
     socket.getOutputStream().write(frame.array());

@@ -163,7 +163,8 @@ class NodeFlagsIT {
     }
   }
 
-  /// The writes fit into the first file of the journal, whose end would also cause a flush.
+  /// The writes fit into the first file of the journal, because reaching the end of a file would
+  /// also cause a flush.
   @Test
   void storeIsFlushedAsTheJournalGrows() throws Exception {
     nodes.start("--snapshot-bytes=1MiB");

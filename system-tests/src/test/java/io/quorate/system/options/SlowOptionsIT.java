@@ -37,7 +37,7 @@ import org.rocksdb.RocksDBException;
 /// The effects that take much time or data to show. Times are only checked as lower bounds.
 @Execution(ExecutionMode.CONCURRENT)
 class SlowOptionsIT {
-  /// As in etcd, nothing changes the interval of compactions by revisions.
+  /// The interval of automatic compactions in revision mode. As in etcd, no setting changes it.
   private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(5);
 
   private final LocalNodes nodes;
@@ -150,7 +150,8 @@ class SlowOptionsIT {
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(35));
   }
 
-  /// The last piece of the image, of at most 4 MiB, is followed by no pause.
+  /// The lower bound leaves out the last piece of the image, of at most 4 MiB, because no pause
+  /// follows it.
   @Test
   void imageArrivesNoFasterThanTheRate() throws Exception {
     nodes.start(LocalNodes.STEADY);
@@ -188,7 +189,7 @@ class SlowOptionsIT {
     assertThat(nodes.metric("quorate_storage_cache_used_bytes")).isBetween(4e6, 20e6);
   }
 
-  /// The value cannot be compressed.
+  /// Returns a put with a random value, which cannot be compressed.
   private static Put randomPut(int key, int bytes) {
     var value = new byte[bytes];
     new Random(key).nextBytes(value);

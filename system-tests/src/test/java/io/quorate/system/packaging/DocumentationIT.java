@@ -45,7 +45,7 @@ class DocumentationIT {
         .toList();
   }
 
-  /// An example that is not a program becomes the body of one.
+  /// Wraps an example that is not a whole program in a class with a `main` method.
   private static String framed(String example, String name, String address) {
     return """
     import io.quorate.client.*;

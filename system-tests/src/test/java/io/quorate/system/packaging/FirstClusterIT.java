@@ -27,7 +27,8 @@ class FirstClusterIT {
   /// The stand-ins for `ssh` and `scp`.
   private static final Pattern FUNCTIONS = Pattern.compile("(?m)^- `(\\w+\\(\\) .*)`$");
 
-  /// The build has made the package, so `mvn` does nothing.
+  /// The first lines of the script. They make `mvn` do nothing, because the build has already made
+  /// the package.
   private static final String PROLOGUE =
       """
       set -e

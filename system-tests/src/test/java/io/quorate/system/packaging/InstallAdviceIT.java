@@ -62,7 +62,8 @@ class InstallAdviceIT {
     return Cluster.run(builder);
   }
 
-  /// Without `sudo`, which depends on the user of this test.
+  /// Returns the launcher's advice without `sudo`, whose presence depends on the user who runs this
+  /// test.
   private String advice() throws Exception {
     var ran = run("quorate");
     assertThat(ran.exit()).as(ran.err()).isEqualTo(2);

@@ -75,7 +75,7 @@ class OutsideProjectsIT {
             + dependency("org.junit.jupiter:junit-jupiter:" + junit));
     var test = block("guides/embedding.md", "class OrdersTest");
     project.write("src/test/java/OrdersTest.java", test);
-    // It creates the same group.
+    // A second test class creates a group with the same name as the first.
     project.write("src/test/java/SecondTest.java", test.replace("OrdersTest", "SecondTest"));
     assertThat(project.maven("test")).contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
     assertThat(directory.resolve("target/surefire-reports/TEST-OrdersTest.xml"))
@@ -83,7 +83,7 @@ class OutsideProjectsIT {
         .contains("name=\"java.specification.version\" value=\"%s\"".formatted(java));
   }
 
-  /// On Java 17, the simulation names the Java that it needs.
+  /// On Java 17, the machine simulation cannot run, and must name the Java version that it needs.
   @ParameterizedTest(name = "Java {0}")
   @ValueSource(ints = {17, 25})
   void aClassOfItsOwnIsReplicated(int java) throws Exception {
@@ -113,7 +113,7 @@ class OutsideProjectsIT {
         .doesNotContain("no check in a second JVM");
   }
 
-  /// As `examples/README.md` says.
+  /// Builds and runs a copy of an example outside the checkout, as `examples/README.md` describes.
   @Test
   void copyOfAnExampleBuildsAndRuns() throws Exception {
     OutsideProject.installQuorate();

@@ -114,7 +114,7 @@ class PackageIT {
     return HOME.resolve("repository/io/quorate", artifact, Version.QUORATE, name);
   }
 
-  /// `OutsideProjectsIT` and `SpringStarterIT` build projects with it.
+  /// `OutsideProjectsIT` and `SpringStarterIT` build projects with the package's Maven repository.
   @Test
   void repositoryHasTheArtifactsForApplications() {
     assertThat(inRepository("quorate", ".pom")).exists();
@@ -190,7 +190,8 @@ class PackageIT {
         .containsPattern(" ArchiveRelocationMode += 1 ");
   }
 
-  /// With this variable, a shell's `cd` prints the directory.
+  /// When `CDPATH` is set, a shell's `cd` prints the directory, which must not confuse the
+  /// launcher.
   @Test
   void relativePathWorksWithCdpath() throws Exception {
     var builder = launch(Path.of(""), Map.of("CDPATH", "."), "--version");
@@ -232,7 +233,8 @@ class PackageIT {
         .toList();
   }
 
-  /// The log says that it warmed up, but has no lines of the nodes used for that.
+  /// The log says that the server warmed up, but has no lines from the temporary nodes of the
+  /// warm-up.
   @Test
   void warmsUpBeforeServing() throws Exception {
     var printed = serve("warm", Map.of("QUORATE_WARM_UP", "1s"));
@@ -383,7 +385,7 @@ class PackageIT {
     assertThat(Markdown.deadLinks(HOME)).isEmpty();
   }
 
-  /// `DocumentedCommandsTest` checks their subcommands and options.
+  /// `DocumentedCommandsTest` checks the subcommands and options of the documented commands.
   @Test
   @Tag(Suite.MANUAL)
   void commandsOfTheDocumentsFitThePackage() throws IOException {

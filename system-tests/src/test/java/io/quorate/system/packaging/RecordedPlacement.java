@@ -56,7 +56,7 @@ final class RecordedPlacement {
     }
   }
 
-  /// All that a backup keeps too.
+  /// Checks all of the recorded state that a backup also preserves.
   static void checkGroups(List<String> endpoints) {
     try (var root = connect(endpoints, "root");
         var ann = connect(endpoints, "ann")) {
@@ -90,7 +90,8 @@ final class RecordedPlacement {
     assertThat(files.get("last").orElseThrow().value()).hasToString("last".repeat(1_000));
   }
 
-  /// It was restored from `files`, with 1,000 more revisions and without history.
+  /// Checks the group `copy`, which was restored from `files` with its revision raised by 1,000 and
+  /// without history.
   private static void checkRestoredGroup(QuorateClient copy) {
     assertThat(read(copy, ALL_FILES)).isEqualTo(files("new", 1));
     assertThat(copy.get(ALL_FILES).revision()).isEqualTo(OLD_FILES + FILES + 1 + 1_000);

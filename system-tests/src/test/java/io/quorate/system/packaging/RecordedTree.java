@@ -38,7 +38,8 @@ final class RecordedTree {
     return "--listen-zookeeper-urls=tcp://%s/tree".formatted(address);
   }
 
-  /// Call this right after the start, because the lease continues to use its time.
+  /// Checks the remaining time of the recorded lease. Call this right after the start, because the
+  /// lease keeps running down.
   static void checkLongLease(String endpoint) {
     try (var client = QuorateClient.connect(endpoint).within(PATIENCE)) {
       long lease = client.get("long").orElseThrow().lease();
@@ -67,7 +68,8 @@ final class RecordedTree {
     return lines;
   }
 
-  /// This changes the tree.
+  /// Checks the ACLs and the counter for sequential znodes. This check changes the tree, because it
+  /// creates a znode.
   static void checkRightsAndSequence(String address) throws Exception {
     try (var stranger = TreeCluster.connect(address)) {
       assertThat(stranger.getData("/app/config", false, null)).asString(UTF_8).isEqualTo("new");

@@ -28,7 +28,7 @@ class ReleaseIT {
       List.of("client", "embedded", "testing", "junit", "spring-boot-starter", "spring-boot-test");
   private static final Path FIRST = PLACE.resolve("first");
 
-  /// Also unpacks the package there.
+  /// Builds a release into a directory, verifies its checksums, and unpacks the package there.
   private static void release(Path directory, String... properties) throws Exception {
     var command =
         new ProcessBuilder(
@@ -98,7 +98,7 @@ class ReleaseIT {
     assertThat(ran.err()).contains(why);
   }
 
-  /// The copy of the checkout does not know the licence of Logback.
+  /// The test removes Logback's licence from the allowed licences in a copy of the checkout.
   @Test
   void unknownLicenceIsRefused() throws Exception {
     shell(

@@ -240,8 +240,8 @@ class ReleasedDataIT {
     }
   }
 
-  /// A group begins to rise with its first election. So all nodes are killed after an election,
-  /// each time a little later, until both groups have risen.
+  /// A group begins to raise its feature level with its first election. So all nodes are killed
+  /// after an election, each time a little later, until both groups have raised it.
   @Test
   void nodesThatAreKilledWhileTheirGroupsRiseLoseNothing() throws Exception {
     var recording = Releases.data("0.3.0").resolve("changed-3-deleting.tar.gz");
@@ -288,7 +288,8 @@ class ReleasedDataIT {
     }
   }
 
-  /// The nodes were killed. Each group is read through the drained node, which forwards the calls.
+  /// The data were recorded after the nodes had been killed. Each group is read through the drained
+  /// node, which forwards the calls.
   @Test
   void placedGroupsKeepValueFilesMachinesAndOwners() throws Exception {
     for (var archive : files("placed-4-killed.tar.gz")) {
@@ -311,7 +312,7 @@ class ReleasedDataIT {
     }
   }
 
-  /// The nodes were killed.
+  /// The data were recorded after the nodes had been killed.
   @Test
   void treeKeepsItsZnodesAndALongLeaseItsUsedTime() throws Exception {
     for (var archive : files("tree-3-killed.tar.gz")) {
@@ -339,7 +340,8 @@ class ReleasedDataIT {
     }
   }
 
-  /// The nodes were killed. The store of `default` on n4 was copied from another node as files.
+  /// The data were recorded after the nodes had been killed. The store of `default` on n4 was
+  /// copied from another node as files.
   @Test
   void zonesLoginsAndACopiedStoreAreKept(@TempDir Path folder) throws Exception {
     for (var archive : files("zoned-4-copied.tar.gz")) {
@@ -368,7 +370,8 @@ class ReleasedDataIT {
     }
   }
 
-  /// The node was killed. The moments before and after the upgrade are in the same generation.
+  /// The data were recorded after the node had been killed. The moments before and after the
+  /// upgrade are in the same generation.
   @Test
   void archiveIsContinuedAndRestored() throws Exception {
     for (var packed : files("archived-1-killed.tar.gz")) {
@@ -421,7 +424,7 @@ class ReleasedDataIT {
     }
   }
 
-  /// The nodes were killed.
+  /// The data were recorded after the nodes had been killed.
   @Test
   void localReadsAndASeparateDatabaseAreKept() throws Exception {
     for (var archive : files("separate-3-killed.tar.gz")) {
@@ -453,7 +456,7 @@ class ReleasedDataIT {
     }
   }
 
-  /// The node, its command `move follow` and etcd were killed.
+  /// The data were recorded after the node, its command `move follow` and etcd had been killed.
   @Test
   void groupContinuesToFollowItsEtcdAndReplacesIt() throws Exception {
     for (var packed : files("following-1-killed.tar.gz")) {
@@ -521,7 +524,8 @@ class ReleasedDataIT {
     }
   }
 
-  /// With the libraries of the package, and with the jar for applications alone.
+  /// The program runs once with the libraries of the package, and once with only the client's jar
+  /// for applications.
   @Test
   @Tag(Suite.DOOR)
   void programCompiledAgainstTheReleasedClientRuns() throws Exception {
@@ -534,7 +538,7 @@ class ReleasedDataIT {
     }
   }
 
-  /// Other packages could differ from those of the application's own libraries.
+  /// Classes in any other package could conflict with those of the application's own libraries.
   @Test
   @Tag(Suite.DOOR)
   void clientJarContainsOnlyPackagesOfTheClient() throws Exception {

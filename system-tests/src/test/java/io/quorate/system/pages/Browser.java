@@ -206,7 +206,8 @@ public final class Browser implements AutoCloseable {
         .until(() -> tryToClick(selector, text));
   }
 
-  /// If the element moves away before the click arrives, the click has no effect.
+  /// Tries to click an element. If the element moves away before the click arrives, the click has
+  /// no effect.
   private boolean tryToClick(String selector, String text) {
     var centre =
         """

@@ -106,7 +106,8 @@ class ConsoleKeysIT {
     browser.awaitText("#matches", "80 matches. 10,001 keys searched.");
   }
 
-  /// It includes those of the other tests, which share the browser.
+  /// Counts the browser's requests to measure prefixes. The count includes those of the other
+  /// tests, which share the browser.
   private long measurements() {
     return browser.requests().stream().filter(url -> url.endsWith("/Prefixes")).count();
   }

@@ -68,7 +68,8 @@ class ConsoleTextIT {
         .containsExactly("\\x00", "ad\\xe2\\x80\\x8bmin");
   }
 
-  /// The list cuts a value at its left edge then, so that its beginning stays visible.
+  /// For right-to-left text, the list cuts a long value at its left edge, so that its beginning
+  /// stays visible.
   @Test
   void listShowsRightToLeftTextFromTheRight() throws Exception {
     client.put("direction/1", "البداية " + PERSIAN.repeat(20));

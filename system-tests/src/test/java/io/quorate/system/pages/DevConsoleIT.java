@@ -57,7 +57,8 @@ class DevConsoleIT {
       page.open("cluster");
       browser.click("#nodes button", "Stop… " + leader);
       browser.awaitText("dialog", "you continue in the console of");
-      // A click would ask the page afterwards, which may have left by then.
+      // Confirms with the keyboard, because the helper for clicks queries the page afterwards, and
+      // the browser may have left the page by then.
       browser.eval("document.querySelector('dialog .primary').focus()");
       browser.press("Enter");
       var last = leader.equals("n1") ? "n2" : "n1";

@@ -88,7 +88,8 @@ class LabIT {
       })()
       """;
 
-  /// Lists the links of which a finger reaches fewer than 12 pixels.
+  /// A script that lists the links of the diagram that have fewer than 12 uncovered pixels on which
+  /// to tap.
   private static final String COVERED_LINKS =
       """
       [...document.querySelectorAll('.link')].filter((link) => {
@@ -279,7 +280,7 @@ class LabIT {
     assertThat(browser.text(".panel")).doesNotContain("late");
   }
 
-  /// Presses Next twice, which skips the way to the next note.
+  /// Presses Next twice, which skips the animation up to the next note.
   private void skipToNextNote() {
     long before = time();
     browser.eval(

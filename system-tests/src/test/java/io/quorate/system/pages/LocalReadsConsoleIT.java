@@ -51,7 +51,8 @@ class LocalReadsConsoleIT {
     page.awaitRow("#local-reads", "config", "40 ms");
     page.awaitRow("#groups", "config", "Zab", "500 calls/s, 1.0 MiB/s of writes");
 
-    // Reads wait only between distant nodes, so the page gets their figures from here.
+    // Reads have to wait only between distant nodes, so the test fakes the server's response with
+    // such figures.
     browser.eval(
         """
         const plain = fetch;

@@ -155,7 +155,8 @@ class OperatorIT {
     assertThat(machines.err()).contains("The group solo is left out").doesNotContain("--force");
   }
 
-  /// The four replicas still find their nodes when one node is down and another one is drained.
+  /// Gives a group four replicas, for which enough nodes remain when one node is down and another
+  /// one is drained.
   private static void changeSettings(ConsolePage page) {
     var browser = page.browser();
     browser.click("#groups button", "Settings… of stock");

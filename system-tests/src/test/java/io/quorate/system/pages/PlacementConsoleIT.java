@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /// The console of a cluster with placement: the map, and the other views at a node that lacks a
 /// replica.
 class PlacementConsoleIT {
-  /// The last one must not become an element of the page.
+  /// The zones of the nodes. The last name contains HTML, which must not become an element of the
+  /// page.
   private static final List<String> ZONES = List.of("a", "a", "b", "<b>c</b>");
 
   /// Answers the page's calls as a cluster of 64 nodes with 1,000 groups would. Each hundredth

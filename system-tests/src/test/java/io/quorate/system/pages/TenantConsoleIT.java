@@ -142,7 +142,8 @@ class TenantConsoleIT {
     root.groups().delete("logs");
   }
 
-  /// The observer records each state of the page, because a wrong one lasted only a second.
+  /// A `MutationObserver` checks each state of the page, because a wrong state may last only a
+  /// second.
   @Test
   @Order(Integer.MAX_VALUE)
   void pageNamesTheRightCauseWhileNodesFail() throws Exception {

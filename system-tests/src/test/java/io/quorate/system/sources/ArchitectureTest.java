@@ -153,8 +153,8 @@ class ArchitectureTest {
     }
   }
 
-  /// The JVM reads most of its settings only once, so the effect would depend on which class is
-  /// loaded first.
+  /// The JVM reads most of its settings only once, so the effect of a static initializer that
+  /// changes one would depend on which class is loaded first.
   @Test
   void noStaticInitializerChangesASettingOfTheJvm() {
     var found =

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs a copy of the commands of `.ci`, for which one script stands for Maven and the simulator.
 @Tag(Suite.LINT)
 class CheckCommandsIT {
-  /// Notes its arguments. If they contain `AT`, it runs the command `DO`.
+  /// A stand-in script that logs its arguments. If they contain the value of the variable `AT`, it
+  /// runs the command in the variable `DO`.
   private static final String STAND_IN =
       """
       #!/bin/sh

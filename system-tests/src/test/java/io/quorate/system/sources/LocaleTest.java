@@ -20,7 +20,7 @@ class LocaleTest {
   private static final Pattern WITHOUT_LOCALE =
       Pattern.compile("\\.formatted\\(|(\\.printf|String\\.format)\\((?!\\s*Locale\\.ROOT)");
 
-  /// A format in a variable may contain anything.
+  /// Matches a format string that is in a variable, and so may contain any conversion.
   private static final Pattern UNKNOWN_FORMAT =
       Pattern.compile("\\w\\s*\\.formatted\\(|(\\.printf|String\\.format)\\(\\s*\\w+,");
 

@@ -24,7 +24,7 @@ class ManualTest {
         .allSatisfy(page -> assertThat(index).contains("(" + DOCS.relativize(page) + ")"));
   }
 
-  /// Each release of the list has its data.
+  /// Each release in `compat/released/list` must have recorded data.
   @Test
   void eachReleaseIsRecorded() throws Exception {
     try (var recorded = Files.list(Releases.DATA)) {

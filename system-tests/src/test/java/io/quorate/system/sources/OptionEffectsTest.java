@@ -32,7 +32,8 @@ class OptionEffectsTest {
 
   private static final Pattern FLAG = Pattern.compile("(?m)^  (--\\S+) .*\\R +(.*)$");
 
-  /// In formatted code, only the first line of a member or its annotations is indented like this.
+  /// Matches the start of a class member. In formatted code, only the first line of a member or of
+  /// its annotations is indented by two spaces.
   private static final Pattern MEMBER_START = Pattern.compile("(?<=[;{}]\n)\n*(?=  [^ }])");
 
   private static final Pattern MEMBER_NAME = Pattern.compile("(?m)^  [^ @][^(=]*?(\\w+)(\\(| =)");

@@ -60,15 +60,16 @@ class TagsTest {
         .toList();
   }
 
-  /// JUnit ignores a tag there, so its part would silently lack the test.
+  /// JUnit ignores a tag on a setup or teardown method, so the part of the CI checks that selects
+  /// the tag would silently lack the test.
   @Test
   void noTagIsAtAMethodThatRunsAroundTests() {
     SOURCES.forEach((file, source) ->
         assertThat(TAG_AROUND_TESTS.matcher(source).find()).as("%s", file).isFalse());
   }
 
-  /// A part runs either unit tests or system tests, and some only those of a few modules. It would
-  /// not find other tests with its tag.
+  /// A part of the CI checks runs either unit tests or system tests, and some parts run only those
+  /// of a few modules. A part would not find other tests with its tag.
   @Test
   void eachTagIsAtATestThatItsPartFinds() {
     SOURCES.forEach((file, source) -> {

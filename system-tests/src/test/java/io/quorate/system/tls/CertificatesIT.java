@@ -45,11 +45,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Shows the [Chains] to each end of each kind of connection, and to etcd.
+/// Presents the certificate [Chains] to each end of each kind of connection, and to etcd.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Isolated("it reads the log of this process")
 class CertificatesIT {
-  /// An end that judges a chain.
+  /// One end of a connection, which accepts or refuses a certificate chain.
   private interface End {
     /// @return empty if the chain is accepted
     Optional<String> refusal(Row row) throws Exception;

@@ -28,7 +28,8 @@ import org.bouncycastle.asn1.x509.PolicyInformation;
 
 /// A table of chains and their verdicts, with the CAs and the revocation list that they need.
 final class Chains {
-  /// What an end of a connection does or has. It decides which refusals apply.
+  /// A property of one end of a connection, such as dialing or having a revocation list. It decides
+  /// which chains that end must refuse.
   enum Trait {
     ANY,
     DIALS,

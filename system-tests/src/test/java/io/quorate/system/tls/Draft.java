@@ -41,7 +41,7 @@ final class Draft {
   private Instant start = Instant.now().minus(Duration.ofDays(9));
   private Instant end = Pki.inDays(90);
 
-  /// Without extensions, the certificate has version 1.
+  /// Begins a certificate without extensions. Unless some are added, it has X.509 version 1.
   Draft(String name) {
     subject = new X500Name("CN=" + name);
   }
@@ -67,7 +67,7 @@ final class Draft {
     }
   }
 
-  /// All extensions are critical.
+  /// Adds an extension. All extensions are marked as critical.
   Draft with(ASN1ObjectIdentifier id, ASN1Encodable value) {
     extensions.put(id, value);
     return this;

@@ -141,7 +141,8 @@ class KubernetesMoveIT {
     }
   }
 
-  /// A creation may fail during the pause.
+  /// Creates ConfigMaps until the test is over, and counts the successes. A creation may fail while
+  /// the cut-over pauses the writes.
   private static int createUntil(AtomicBoolean isOver, ApiServer api, AtomicInteger created)
       throws Exception {
     for (int number = 0; !isOver.get(); number++) {

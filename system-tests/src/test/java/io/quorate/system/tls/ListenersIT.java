@@ -116,7 +116,8 @@ class ListenersIT {
     cluster.awaitLog(1, "\"CN=guest\" has none of the allowed common names");
   }
 
-  /// The leaver has an open connection, and sessions that it could resume.
+  /// Revokes the certificate of a client that has an open connection, and TLS sessions that it
+  /// could resume.
   private static void followsRevocation(Pki pki, Cluster cluster, List<Listener> listeners)
       throws IOException {
     pki.files().addClient("leaver", inDays(1));

@@ -34,7 +34,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// Shows a chain as it is, whatever the end under test asks for, and trusts that end blindly.
+/// The peer of the TLS end under test. It presents a certificate chain unchanged, whatever that end
+/// asks for, and trusts that end blindly.
 final class OtherEnd extends X509ExtendedKeyManager {
   private static final String ALIAS = "only";
 

@@ -72,7 +72,7 @@ class OwnersIT {
     }
   }
 
-  /// No call may fail.
+  /// Writes to Kubernetes and PostgreSQL until the test is over. No call may fail.
   ///
   /// @return the number of rounds
   private static int work(ApiServer server, Database database, AtomicBoolean isOver)
@@ -86,7 +86,7 @@ class OwnersIT {
     return rounds;
   }
 
-  /// @return the facts of an object
+  /// @return the description of a ConfigMap that was created at etcd, for later comparisons
   private String comeFromEtcd(ApiServer server) throws Exception {
     var file = directory.resolve("from-etcd.db").toString();
     String facts;
@@ -103,7 +103,8 @@ class OwnersIT {
     return facts;
   }
 
-  /// The server keeps running. The raised revision makes it read all objects again.
+  /// Restores the group again while the API server keeps running. The raised revision makes the
+  /// server read all objects again.
   private String restoreAgain(ApiServer server, String facts) throws Exception {
     var file = directory.resolve("backup.db").toString();
     quorate("moving", "snapshot", "save", file);

@@ -57,11 +57,13 @@ class RoutesDeniedIT {
 
   private static final Set<String> OPEN = Set.of("Auth/Authenticate", "Auth/AuthStatus");
 
-  /// These requests name no key, and no lease, session or transaction that exists.
+  /// The methods that any user may call. The test's requests to them name no key, and no lease,
+  /// session or transaction that exists.
   private static final Set<String> FOR_ANY_USER =
       Set.of("Groups/List", "Groups/Overview", "Groups/Activity", "Transactions/Resolve");
 
-  /// They concern the caller's own tenant, whichever group the call names.
+  /// The methods for a tenant's administrator. They concern the caller's own tenant, whichever
+  /// group the call names.
   private static final String FOR_ADMINISTRATORS =
       "Auth/(AuthEnable|User.*|RoleAdd|RoleList|RoleDelete)|Users/Permissions";
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// The Java client of an owner calls the node that has the home, with mutual TLS.
 class StraightToReplicaIT {
-  /// A drain has to leave three nodes.
+  /// The cluster has four nodes, because three must remain after a drain.
   private static final List<Integer> NODES = List.of(1, 2, 3, 4);
 
   private static final Pattern FORWARDED =
@@ -117,7 +117,7 @@ class StraightToReplicaIT {
     return forwarded(node) > before;
   }
 
-  /// The sum of all nodes.
+  /// The number of forwarded calls, summed over all nodes.
   private long forwarded() throws IOException {
     long sum = 0;
     for (int node : NODES) {

@@ -168,7 +168,8 @@ class TlsFlagsIT {
     }
   }
 
-  /// Only the JDK refuses a host name with an underscore.
+  /// Only the JDK's TLS engine refuses a host name with an underscore, which tells the two engines
+  /// apart.
   @ParameterizedTest
   @ValueSource(strings = {"boringssl", "jdk"})
   void chosenEngineShakesHands(String engine) throws Exception {

@@ -115,7 +115,7 @@ final class DrawnTreeRequests {
     return percent(70) ? -1 : random.nextInt(3);
   }
 
-  /// Most keep the znode usable, so that the tree does not freeze.
+  /// Draws an ACL. Most ACLs keep the znode usable, so that the tree does not become unchangeable.
   private List<ACL> acl() {
     if (percent(75)) {
       return Ids.OPEN_ACL_UNSAFE;
@@ -166,7 +166,8 @@ final class DrawnTreeRequests {
     };
   }
 
-  /// @param modes their number. The mode 7 does not exist
+  /// @param modes the number of create modes to draw from. With 8, they include the mode 7, which
+  ///   does not exist
   private Drawn create(int modes) {
     var path = percent(30) ? validPath() + "/" + pick(NAMES) : path();
     int mode = percent(55) ? 0 : random.nextInt(modes);
@@ -205,7 +206,8 @@ final class DrawnTreeRequests {
     return new Drawn(opCode, body);
   }
 
-  /// Its keys show no trace of the znode.
+  /// Draws a multi that creates and deletes the same znode. The tree's keys then show no trace of
+  /// the deleted znode.
   private Drawn createAndDelete() {
     var path = validPath() + "/t";
     var create =

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Real HDFS, HBase, Solr and Kafka coordinate through a tree, without and with Kerberos.
 @Tag(Suite.ZOOKEEPER)
 class FailOverOfProgramsIT {
-  /// Longer than the lease of their sessions, so that a lost session would show.
+  /// How long the test waits after a fault. This is longer than the lease of the programs'
+  /// sessions, so that a lost session would show.
   private static final Duration AFTER_A_FAULT = Duration.ofSeconds(14);
 
   @ParameterizedTest

@@ -78,7 +78,7 @@ public final class Kdc implements AutoCloseable {
             .start();
   }
 
-  /// Starts it with an empty realm, and waits until it serves.
+  /// Starts the KDC with an empty realm, and waits until it serves.
   ///
   /// @param directory for its files and its log; its earlier content is deleted
   public static Kdc start(Path directory) throws IOException, InterruptedException {
@@ -101,7 +101,8 @@ public final class Kdc implements AutoCloseable {
     return kdc;
   }
 
-  /// The path contains the name of the architecture.
+  /// Searches for the directory of the KDC's database modules, because its path contains the name
+  /// of the architecture.
   private static Path databaseModules(Path root) throws IOException {
     try (var libraries = Files.list(root.resolve("usr/lib"))) {
       return libraries
@@ -171,7 +172,7 @@ public final class Kdc implements AutoCloseable {
     return cache;
   }
 
-  /// Has a line for each ticket that was issued or refused.
+  /// Returns the KDC's log, which has a line for each ticket that was issued or refused.
   String log() throws IOException {
     var log = directory.resolve("kdc.log");
     return Files.exists(log) ? Files.readString(log) : "";

@@ -20,7 +20,8 @@ class LoginsOfOtherClientsIT {
   private static final Path DIRECTORY =
       Path.of("target", "it", "kerberos-clients").toAbsolutePath();
 
-  /// kazoo asks for the host as it was given.
+  /// The host in the server's Kerberos principal. kazoo requests a ticket for the host exactly as
+  /// it was given.
   private static final String HOST = "127.0.0.1";
 
   @AutoClose private static Kdc kdc;

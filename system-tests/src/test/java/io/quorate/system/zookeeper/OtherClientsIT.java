@@ -91,7 +91,8 @@ class OtherClientsIT {
     if (!Files.isExecutable(C_CLIENT)) {
       throw Tools.missing("cli_mt", "install zookeeper-bin");
     }
-    // It takes what one read returns as one command.
+    // The client takes whatever one read of its input returns as one command, so the script pauses
+    // between lines.
     var script =
         """
         (for line in 'create /c' 'create +es /c/n' 'get /c' 'set /c hello' 'get /c' 'ls /c' 'delete /c' quit; do

@@ -47,7 +47,8 @@ final class RealZooKeeper implements AutoCloseable {
     listener.startup(server);
   }
 
-  /// The provider reads its property when it is loaded, so tests reach it only through this class.
+  /// Returns ZooKeeper's digest of a secret. ZooKeeper's provider class reads its system property
+  /// when it is loaded, so tests must reach it only through this class.
   static String digestOf(String secret) {
     try {
       return DigestAuthenticationProvider.generateDigest(secret);

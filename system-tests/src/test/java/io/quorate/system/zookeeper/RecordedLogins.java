@@ -53,7 +53,8 @@ public final class RecordedLogins {
         "--zookeeper-jaas-file=" + jaasFile);
   }
 
-  /// Call this right after the start, because the session ends 40 seconds later without a client.
+  /// Checks that the recorded session can be resumed. Call this right after the start, because the
+  /// session ends 40 seconds later without a client.
   ///
   /// @param recorded has a line with the session's id, and a line with its password
   @SuppressWarnings("try") // closing ZooKeeper's client may be interrupted

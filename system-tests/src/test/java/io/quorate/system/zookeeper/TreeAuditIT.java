@@ -27,7 +27,7 @@ class TreeAuditIT {
     try (var cluster = TreeCluster.withGroup(1, "audit", "--audit-log=" + log)) {
       var client = TreeCluster.connect(cluster.addresses());
       client.addAuthInfo("digest", "ann:secret".getBytes(UTF_8));
-      // These three usually share a command.
+      // These three asynchronous creates usually share one command in the log.
       for (var path : List.of("/safe", "/safe", "/other")) {
         client.create(path, null, READ_ACL_UNSAFE, PERSISTENT, (_, _, _, _) -> {}, null);
       }

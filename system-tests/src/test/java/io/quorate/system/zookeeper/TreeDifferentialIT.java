@@ -111,7 +111,8 @@ class TreeDifferentialIT {
     requireVariety();
   }
 
-  /// Each connection logs in as the next user. One of six has only its certificate.
+  /// Returns credentials with which each new connection logs in as the next user. One connection in
+  /// six has only its certificate.
   private static Credentials usersOf(CertificateDirectory certificates) {
     var users = List.of("ann", "bob", "", "super", "ann", "admin");
     return new Credentials() {

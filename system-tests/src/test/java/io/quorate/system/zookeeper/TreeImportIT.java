@@ -82,7 +82,8 @@ class TreeImportIT {
     }
   }
 
-  /// Closes its sessions, so that no ephemeral remains.
+  /// Sends random requests until the test is over. It closes its sessions, so that no ephemeral
+  /// znode remains.
   private static int writeUntil(AtomicBoolean isOver, int port) throws IOException {
     var random = new Random(1);
     var requests = new DrawnTreeRequests(random);
@@ -105,7 +106,7 @@ class TreeImportIT {
     return to.resolve("version-2");
   }
 
-  /// In the order of their zxids.
+  /// Lists the files of a folder in the order of the zxids in their names.
   private static List<Path> files(Path folder) throws IOException {
     try (var all = Files.list(folder)) {
       return all.sorted(

@@ -151,8 +151,8 @@ class TreeSaslIT {
     }
   }
 
-  /// Without client loops, the tree asks for the next message while it takes one. In a full run,
-  /// node 1 has them.
+  /// Without client loops, the tree asks for the next message while it is still handling one. In a
+  /// full run, node 1 has client loops, so both cases are tested.
   @Test
   void requestsThatArriveTogetherAreAllAnswered() throws Exception {
     try (var cluster = TreeCluster.withGroup(2, "sasl-together", passwordsFlag("Server"))) {

@@ -95,7 +95,8 @@ class ZooKeeperFilesIT {
     }
   }
 
-  /// Blocks that do not shrink, that repeat from far back, and that are nearly empty.
+  /// Creates znodes whose data give compressed blocks of all kinds: blocks that do not shrink, that
+  /// repeat data from far back, and that are nearly empty.
   private void fill() {
     var random = new Random(1);
     for (int i = 0; i < 12; i++) {

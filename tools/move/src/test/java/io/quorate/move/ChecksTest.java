@@ -22,7 +22,7 @@ class ChecksTest {
         .startsWith(start);
   }
 
-  /// Only its own name lets the cut-over pass a finding.
+  /// Asserts that a risk stops the cut-over unless `--accept` names exactly that risk.
   private void assertRisk(Risk risk, String start) {
     world.accepted.addAll(EnumSet.complementOf(EnumSet.of(risk)));
     assertOnlyFinding("problem: " + start);

@@ -121,7 +121,7 @@ class CutOverTest {
     });
   }
 
-  /// The command reaches one side no more, but the clients do.
+  /// The command can no longer reach one side, etcd or Quorate, but the clients still can.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void sideThatFallsSilentDoesNoHarm(boolean isQuorate) {

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Holds the commands and the guide to the list of calls. [FakeEtcd] does so in all other tests.
+/// Checks that the commands and the guide agree with the list of allowed calls to etcd. In all
+/// other tests, [FakeEtcd] enforces that list.
 class EtcdCallsTest {
   @Test
   void guideListsExactlyTheAllowedCalls() throws IOException {

@@ -119,7 +119,7 @@ final class FakeEtcd {
     }
   }
 
-  /// The same for a change that an alarm refuses.
+  /// Makes a change, as a client would, unless there is no quorum or an alarm refuses it.
   void write(Runnable change) {
     commit(alarms.isEmpty() ? change : () -> {});
   }
@@ -298,12 +298,14 @@ final class FakeEtcd {
 
     private void refuseIf(boolean condition, Failure failure) {
       if (condition) {
-        // The code is that of etcd 3.7 for a learner. Only the text may count.
+        // The status code is the one that etcd 3.7 gives for a learner. The caller must decide only
+        // by the text of the error.
         throw MoveException.ofCall(url, Status.Code.FAILED_PRECONDITION, null, failure.text());
       }
     }
 
-    /// A token is the time of its login.
+    /// Returns why a call's token is refused, if it is. In this fake, a token is the time of its
+    /// login.
     private Optional<Failure> tokenFailure(Map<String, String> headers) {
       var token = headers.get(Headers.TOKEN);
       if (hasAuth && token == null) {

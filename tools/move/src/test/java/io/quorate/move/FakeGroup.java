@@ -64,7 +64,7 @@ final class FakeGroup implements FakeServer {
   boolean hasAuth;
   int maxStepBytes = 2 << 20;
 
-  /// Takes the size of each step, even of one that is too large.
+  /// A callback that gets the size of each step, even of one that is too large.
   IntConsumer onStep = _ -> {};
 
   boolean demandsCertificate;

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// `follow` meets what happens to an etcd in weeks.
+/// Tests `move follow` with the events that an etcd may see over weeks.
 class FollowTest {
   private static final Duration LONG = Duration.ofMinutes(3);
 

@@ -216,7 +216,8 @@ final class World implements Clock, Scratch, StopCommand {
   /// The members that the operator has put into the stop command.
   List<FakeEtcd.Server> operatorsMembers = List.copyOf(etcd.members);
 
-  /// The producer runs once at the start, and then whenever its reader waits.
+  /// A fake spool without a thread. Its producer runs once at the start, and then whenever its
+  /// reader waits.
   @Override
   public Spool newSpool(Producer producer) {
     var items = new ArrayDeque<Bytes>();
@@ -242,7 +243,7 @@ final class World implements Clock, Scratch, StopCommand {
     };
   }
 
-  /// The only piece of a snapshot is its number.
+  /// A fake snapshot, whose only piece is its index in the fake etcd's list of snapshots.
   @Override
   public Snapshot newSnapshot() {
     return new Snapshot() {

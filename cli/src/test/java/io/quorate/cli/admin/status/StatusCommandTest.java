@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StatusCommandTest {
-  /// The column LAG for two nodes. Each takes a new index for every answer.
+  /// Runs `quorate status` on two fake nodes, and returns its column LAG. Each node takes a new
+  /// index from its supplier for every answer.
   private static List<String> lags(LongSupplier first, LongSupplier second) throws IOException {
     var nodes = List.of(node(1, first), node(2, second));
     try {

@@ -42,8 +42,8 @@ class AccountTreeTest {
     assertThat(tree.bytes()).isBetween(55 * MIB, 56 * MIB);
   }
 
-  /// The flood opens ever further accounts on the level below the one that tells it from its
-  /// victim.
+  /// An attacker floods the tree with new accounts, one level below the level at which its path
+  /// differs from its victim's.
   @ParameterizedTest
   @CsvSource({"a,ann,flood,a,ann,other", "a,ann,%s,a,bob,other", "a,user %s,flood,b,bob,flood"})
   void manySmallAccountsLeaveRoomOnTheLevelAbove(

@@ -7,7 +7,7 @@ import io.quorate.consensus.ReplicaId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// When a leader treats a message as lost.
+/// Tests when a leader treats a message to an acceptor as lost.
 class AcceptorProgressTest {
   private static final long PATIENCE = 200;
 
@@ -36,7 +36,8 @@ class AcceptorProgressTest {
     assertThat(peer.isStuck(200, PATIENCE)).isTrue();
   }
 
-  /// It does not matter how many later messages are accepted meanwhile.
+  /// An unanswered message counts as lost after a timeout, however many later messages are accepted
+  /// meanwhile.
   @Test
   void whatIsOvertakenIsLostAfterAWhile() {
     peer.onSent(0, new Slots(1, 1), 10);

@@ -195,7 +195,7 @@ final class PaxosChecker implements GroupChecker {
     return promised != null && promised.whole;
   }
 
-  /// Whether a quorum of the given promises allows this value.
+  /// Whether some quorum of the given promises allows a leader to propose the entry.
   private boolean allows(
       List<ReplicaId> whole,
       int from,

@@ -32,8 +32,8 @@ class PaxosJournalTest {
     assertThat(again.from(1)).isEqualTo(log.from(1));
   }
 
-  /// A checkpoint is at the beginning of a segment. Records of the same frame may follow that it
-  /// already contains.
+  /// A checkpoint is at the beginning of a segment. It may be followed by records of the same frame
+  /// whose effect it already contains.
   @Test
   void recordsMayFollowTheCheckpointThatHasTakenThemIn() {
     var log = new SlotLog(0, 1_000);

@@ -86,7 +86,7 @@ class SlotLogTest {
     assertThat(log.last()).isEqualTo(5);
   }
 
-  /// Compares bytes, window and decided slots with a simple model.
+  /// Compares the log's byte count, window and decided slots with those of a simple model.
   @Test
   void countsWhatItHolds() {
     for (int seed = 0; seed < 50; seed++) {

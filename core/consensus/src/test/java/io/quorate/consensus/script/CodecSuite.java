@@ -21,7 +21,7 @@ public abstract class CodecSuite {
   private final List<Message> messages;
   private final List<JournalRecord> records;
 
-  /// Takes samples of all kinds of messages and records.
+  /// Creates a suite from samples of all kinds of messages and records.
   protected CodecSuite(Protocol protocol, List<Message> messages, List<JournalRecord> records) {
     this.protocol = protocol;
     this.messages = messages;

@@ -98,12 +98,14 @@ final class Member implements Effects {
     step(now, List.of());
   }
 
-  /// The replica holds everything up to this point. The state machine is not told yet.
+  /// Notes that the replica holds the log up to the given point, without telling the state machine
+  /// yet.
   void learn(Point decided) {
     learnt = decided.index() > learnt.index() ? decided : learnt;
   }
 
-  /// Keeps only the first `surviving` records, or the durable ones.
+  /// Crashes the member. Its journal keeps the first `surviving` records, or the durable records if
+  /// `surviving` is `Integer.MAX_VALUE`.
   void crash(int surviving) {
     int kept = surviving == Integer.MAX_VALUE ? durable : surviving;
     records.subList(kept, records.size()).clear();

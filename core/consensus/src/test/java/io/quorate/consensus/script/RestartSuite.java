@@ -43,7 +43,7 @@ public abstract class RestartSuite {
         "deliver");
   }
 
-  /// Plays the scenario. From some command on, the member's disk writes nothing.
+  /// Plays the scenario. From the command at `slowFrom` on, the member's disk writes nothing.
   private Scene played(long member, int slowFrom) {
     var scene = new Scene(dialect());
     for (int i = 0; i < story().size(); i++) {

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Plays the transcripts of a protocol. Below each command is exactly what the members do.
-/// `-Dtranscripts.rewrite=true` updates the files; review the changes.
+/// Plays the transcripts of a protocol. A transcript lists commands, and below each command exactly
+/// what the members must do. `-Dtranscripts.rewrite=true` updates the files; review the changes.
 public final class Transcripts {
   private final Path directory;
   private final Dialect dialect;

@@ -184,7 +184,7 @@ class TermLogTest {
       long from = between(log.decided() + 1, log.lastIndex() + 2);
       log.truncateFrom(from);
       naive.truncateFrom(from);
-      // Entries of another leader replace them.
+      // The truncated entries are replaced by those of a leader with a later term.
       term++;
     }
 

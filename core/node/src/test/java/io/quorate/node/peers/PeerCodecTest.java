@@ -54,7 +54,7 @@ class PeerCodecTest {
     }
   }
 
-  /// Version 0.8.0 has encoded these bytes.
+  /// The expected bytes are the hello as version 0.8.0 encodes it.
   @Test
   void helloHasTheBytesOfThePreviousRelease() {
     assertThat(HexFormat.of().formatHex(Hello.CODEC.encode(HELLO).toArray()))

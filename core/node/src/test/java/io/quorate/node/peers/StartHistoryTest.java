@@ -9,7 +9,8 @@ class StartHistoryTest {
   private static final StartHistory THREE =
       StartHistory.NONE.next(1, start(10)).next(2, start(20)).next(3, start(30));
 
-  /// A start whose journal frame is ten times its random number.
+  /// Creates the record of a node's start, with ten times its random number as the number of its
+  /// journal frame.
   private static StartHistory.Start start(long random) {
     return new StartHistory.Start(random, 10 * random);
   }

@@ -56,8 +56,9 @@ class BarriersTest {
     }
   }
 
-  /// A leader with a lease answers as of the turn's time. During the pause, its lease may have
-  /// ended and another leader may have completed writes, which a bounded read would miss.
+  /// A leader with a lease answers a read request as of the time at which the turn began. If the
+  /// process pauses within the turn, the lease may end and another leader may complete writes,
+  /// which a read with bounded staleness would miss.
   @Test
   void pauseWithinATurnCountsForTheAgeOfTheState() {
     long pause = 2_000_000_000;
@@ -87,7 +88,8 @@ class BarriersTest {
     assertThat(after.released).containsExactly(11L);
   }
 
-  /// The next leader may lack a marked entry, and its log may never reach that index.
+  /// A read index may name an undecided entry. The next leader may lack that entry, and its log may
+  /// never reach that index.
   @Test
   void readWithAnUndecidedIndexBeginsAgainUnderANewLeader() {
     var life = new Life(1);
@@ -130,7 +132,8 @@ class BarriersTest {
     assertThat(life.released).containsExactly(3L);
   }
 
-  /// The leader may answer as of the start of the turn.
+  /// The leader may give a read index as of the start of the turn, which is too old for a read that
+  /// arrived later in the turn.
   @Test
   void readsWithinATurnWaitForTheNextBarrier() {
     var life = new Life(1);

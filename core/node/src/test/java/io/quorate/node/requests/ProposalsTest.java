@@ -200,7 +200,8 @@ class ProposalsTest {
     assertThat(answers).containsExactly("a: UNKNOWN", "b: 2");
   }
 
-  /// Above the limit, commands are refused immediately. Earlier ones are not affected.
+  /// Above the limit of pending commands, new commands are refused immediately. Earlier ones are
+  /// not affected.
   @Test
   void tooManyCommandsAreRefused() {
     int taken = submitUntilRefused("one", 200_000);

@@ -34,7 +34,8 @@ class CatchUpTest {
   private final List<String> done = new ArrayList<>();
   private final HeapDisk disk = new HeapDisk();
 
-  /// Its regular measurements never end, as with a busy reader.
+  /// The account of the disk space. Its periodic measurements never finish, as if the reader thread
+  /// were busy.
   private final DiskSpace space = new DiskSpace(disk, (_, _) -> {}, 0);
 
   private final CatchUp catchUp =

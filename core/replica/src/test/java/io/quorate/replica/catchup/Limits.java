@@ -6,7 +6,7 @@ import io.quorate.replica.ports.DiskSpace;
 final class Limits {
   private Limits() {}
 
-  /// The limits of a node whose disk has no end.
+  /// The limits for receiving images on a node with unlimited disk space.
   static ImageLimits ofRate(long bytesPerSecond) {
     return new ImageLimits(bytesPerSecond, new DiskSpace(new HeapDisk(), (_, _) -> {}, 0));
   }

@@ -11,7 +11,8 @@ import io.quorate.replica.ports.StateMachine;
 import org.junit.jupiter.api.Test;
 
 class JournalHistoryTest {
-  /// Only its era, which is all that is read of a record without a checkpoint.
+  /// A journal record that consists only of its era, because nothing else is read from a record
+  /// that follows no checkpoint.
   private static final Bytes RECORD = Bytes.of(new byte[] {1});
 
   @Test

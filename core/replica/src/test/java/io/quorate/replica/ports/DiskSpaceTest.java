@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The account of a reserve, on a disk that has only its reserve left.
+/// Tests how groups share the disk's reserve when no other space is left.
 class DiskSpaceTest {
   private static final int GROUPS = 50;
   private static final long STEP_BYTES = 1 << 10;

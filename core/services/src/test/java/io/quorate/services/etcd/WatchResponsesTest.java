@@ -19,11 +19,11 @@ class WatchResponsesTest {
           .map(keyValue -> Event.newBuilder().setKv(keyValue).build())
           .toList();
 
-  /// The first half of the events, one by one.
+  /// The first half of the events, each encoded on its own.
   private final List<Bytes> encoded =
       EVENTS.subList(0, 50).stream().map(event -> Bytes.of(event.toByteArray())).toList();
 
-  /// The second half, in chunks of five.
+  /// The second half of the events, encoded in chunks of five.
   private final List<Bytes> packed =
       IntStream.range(10, 20)
           .mapToObj(i -> WatchResponse.newBuilder().addAllEvents(EVENTS.subList(5 * i, 5 * i + 5)))

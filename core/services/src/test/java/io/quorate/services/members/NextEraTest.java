@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NextEraTest {
   private static final Target RAFT = new Target("raft", Era.Options.DEFAULT, 3);
 
-  /// Nodes are digits. Node 1 leads.
+  /// Creates a replica for each digit, which is the id of its node. Node 1 leads in these tests.
   private static List<ReplicaId> replicas(String nodes) {
     return nodes.chars().mapToObj(digit -> new ReplicaId(digit - '0', 1)).toList();
   }

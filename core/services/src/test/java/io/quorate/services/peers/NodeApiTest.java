@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The bytes are those of version 0.4.0.
+/// Tests the encoding of calls between nodes. The expected bytes are those of version 0.4.0.
 class NodeApiTest {
   private static <T> void assertEncoding(Codec<T> codec, T value, Bytes expected)
       throws MalformedException {

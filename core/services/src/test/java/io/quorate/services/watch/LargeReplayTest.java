@@ -9,16 +9,18 @@ import org.junit.jupiter.api.Test;
 
 /// Watchers share the replay of a large revision, and others do not wait for it.
 class LargeReplayTest {
-  /// Their deletion takes several steps to read.
+  /// A number of keys so large that a replay reads their deletion in several steps.
   private static final int KEYS = 9_000;
 
-  /// Enough for the events of one delete of [#KEYS] keys, and not for two.
+  /// A memory limit in bytes that is enough for the events of one delete of [#KEYS] keys, but not
+  /// of two.
   private static final int ROOM = 1_500_000;
 
   private final WatchedStore.Host host = new WatchedStore.Host();
   private final WatchedStore group = new WatchedStore(host, ROOM);
 
-  /// The tasks of the reader until all watchers that are ready have got the delete.
+  /// Deletes a prefix, and counts the tasks that the reader runs until all ready watchers have got
+  /// the events.
   private int readsOfDelete(String prefix) {
     group.delete(prefix);
     int before = host.reader.done;
@@ -63,7 +65,8 @@ class LargeReplayTest {
     assertThat(second.seen).isEqualTo(ofSecond);
   }
 
-  /// The second client is not ready when their replay ends.
+  /// Lets two clients share the replay of a delete, and returns the second, which has stopped
+  /// reading before the replay ends.
   private Client pausedAtTheEndOfAReplay() {
     var first = group.watch("k");
     var second = group.watch("k");
@@ -117,7 +120,8 @@ class LargeReplayTest {
         .containsExactly(List.of("put before"), List.of("put after"));
   }
 
-  /// Otherwise the memory would grow with the number of groups.
+  /// Groups take turns at large replays, because otherwise the memory would grow with the number of
+  /// groups.
   @Test
   void groupsTakeTurnsAndADeletedOneGivesUpItsTurn() {
     var other = new WatchedStore(host, ROOM);

@@ -22,7 +22,8 @@ class WatchCompactionTest {
     host.finishWrites();
   }
 
-  /// Its client has stopped reading, and two puts of its key are compacted.
+  /// Returns a client that has stopped reading, after two puts of its watched key have been
+  /// compacted.
   private Client pausedBehindACompaction() {
     var client = group.watch("k");
     client.isPaused = true;

@@ -284,7 +284,8 @@ class WatchHubTest {
     assertThat(client.seen()).containsExactly("4 PUT a");
   }
 
-  /// So it gets no progress notification for earlier revisions (etcd-116).
+  /// A watcher of a future revision is not synced, so that it gets no progress notification for
+  /// earlier revisions (etcd-116).
   @Test
   void futureWatchIsNotSyncedBeforeItsStart() {
     var far = hub.watch(everything(), 10, new Client());
@@ -379,7 +380,7 @@ class WatchHubTest {
         .forEach(key -> changed(store.revision(), key, null));
   }
 
-  /// The events take most of the room.
+  /// The events of the delete take most of the memory that the hub allows for one revision.
   @Test
   void eventsOfALargeDeleteStayTogether() {
     var small = new WatchHub(store, turns, 300_000);
@@ -418,7 +419,8 @@ class WatchHubTest {
     assertThat(small.watchers()).isOne();
   }
 
-  /// More keys than the events of one write that are sent directly.
+  /// Returns so many keys that the events of one write to all of them are replayed instead of being
+  /// sent directly.
   private static List<String> many(String prefix) {
     return IntStream.range(0, 1_001).mapToObj(i -> "%s%04d".formatted(prefix, i)).toList();
   }
@@ -435,7 +437,8 @@ class WatchHubTest {
     assertThat(hub.isSynced(concerned)).isTrue();
   }
 
-  /// The watcher is synced after the running replay.
+  /// The watcher is synced as soon as its running replay ends, although a large revision of other
+  /// keys was written meanwhile.
   @Test
   void largeRevisionOfOtherKeysDoesNotDelayAReplay() {
     put("a", "1");
@@ -479,7 +482,8 @@ class WatchHubTest {
     assertThat(hub.unsyncedWatchers()).isZero();
   }
 
-  /// Large values are not read in the loop, and previous values are limited.
+  /// Large previous values are not read on the node loop, and the events of a delete carry them
+  /// only up to a limit.
   @ParameterizedTest
   @ValueSource(ints = {60, 300})
   void replayedDeletesHavePreviousValuesUpToALimit(int keys) {
@@ -533,7 +537,8 @@ class WatchHubTest {
     assertThat(ofJob.seen()).endsWith(revision + " DELETE job was result");
   }
 
-  /// The values have 12.4 MB. With the keys, the events have 21 MB.
+  /// The previous values take 12.4 MB, which is within the limit. With their keys, the events take
+  /// 21 MB.
   @Test
   void keysDoNotCountAsPreviousValues() {
     for (int i = 0; i < 10; i++) {

@@ -33,7 +33,7 @@ import java.util.function.BooleanSupplier;
 
 /// A real store and its hub. The test decides when workers and timers run.
 final class WatchedStore {
-  /// All values have this size.
+  /// The size of every value that this class puts.
   static final int VALUE_BYTES = 100;
 
   /// Runs tasks on request.
@@ -79,7 +79,7 @@ final class WatchedStore {
       timers.add(new Timer(now + delayNanos, action));
     }
 
-    /// No worker runs meanwhile.
+    /// Advances the clock and runs the timers that are due, without running any worker.
     void passSeconds(long seconds) {
       long end = now + TimeUnit.SECONDS.toNanos(seconds);
       while (!timers.isEmpty() && timers.element().time <= end) {
@@ -192,7 +192,8 @@ final class WatchedStore {
         .build();
   }
 
-  /// The turn does not end, so synced watchers have not got the event yet.
+  /// Puts a key without ending the turn of the node loop, so synced watchers have not got the event
+  /// yet.
   void put(String key) {
     apply(KeyCommands.PUT, putOf(key));
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class PrefixScanTest {
   private static final int STEP = PrefixScan.STEP_ENTRIES;
 
-  /// The family of each read that the engine has got.
+  /// The column family of each read that the engine has received.
   private final List<Object> families = new ArrayList<>();
 
   private int nexts;
@@ -309,7 +309,7 @@ class PrefixScanTest {
     assertThat(results).isEmpty();
   }
 
-  /// The keys are written directly, because only their names and sizes matter.
+  /// The test writes the keys of znodes directly, because only their names and sizes matter.
   @Test
   void treeHasPathsThatIncludeAllKeysOfTheirZnodes() {
     var paths = new ArrayList<>(List.of("/a", "/a-b", "/a/-x", "/a/q", "/stat", "/stat/a"));

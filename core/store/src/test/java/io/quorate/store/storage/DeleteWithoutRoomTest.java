@@ -94,7 +94,8 @@ class DeleteWithoutRoomTest {
     assertThat(counted()).isEqualTo(store.store.disk().recountedBytes()).isLessThan(1_000);
   }
 
-  /// The keys are far larger than the free space, and RocksDB writes a marker for each.
+  /// The deleted keys are far larger than the free space, and RocksDB writes a deletion marker for
+  /// each of them.
   @Test
   void removalPausesUntilTheEngineHasFreedSpace() {
     long revision = deleteAll(false);
@@ -107,7 +108,7 @@ class DeleteWithoutRoomTest {
     for (; store.store.disk().hasPendingDeletes(); rounds++) {
       store.store.disk().retryWaitingWork();
       while (store.storage.work() || store.storage.handOver()) {
-        // Until the removal pauses.
+        // Runs the storage worker until the removal pauses.
       }
     }
 

@@ -42,7 +42,7 @@ class PendingDeletesTest {
   private static final long LEASE = 7;
   private static final int RESPONSE_BYTES = 2_000;
 
-  /// A crash keeps all that was written.
+  /// A simulated disk that keeps all written batches in a crash.
   private static final HeapEngines.Medium KEEPS_ALL =
       new HeapEngines.Medium() {
         @Override
@@ -113,7 +113,7 @@ class PendingDeletesTest {
 
   private void writeQueuedBatches() {
     while (store.storage.work()) {
-      // The results are not handed over.
+      // Runs the storage tasks without handing their results to the store.
     }
   }
 
@@ -215,7 +215,7 @@ class PendingDeletesTest {
     assertThat(read(store)).isEqualTo(read(whole));
   }
 
-  /// The reads wait for their worker, not for the delete.
+  /// The reads wait only for their worker thread, and not for the end of the delete.
   @ParameterizedTest
   @EnumSource
   void readThatBeganEarlierSeesAllOrNothing(Kind kind) {
@@ -256,8 +256,9 @@ class PendingDeletesTest {
     assertThat(other.store.digest()).isEqualTo(whole.store.digest());
   }
 
-  /// An earlier version could not continue after a later put. The replica takes a longer wait for a
-  /// sign that its storage hangs.
+  /// An earlier version could not continue a pending delete after a later put, so the put has to
+  /// wait. It is told of each slice, because the replica would take a longer silence as a sign that
+  /// its storage hangs.
   @Test
   void belowTheFeatureLevelTheNextCommandWaitsAndIsToldOfEachSlice() {
     store = filled(SLICE, FeatureLevel.BACKGROUND_DELETES.number() - 1);
@@ -325,7 +326,7 @@ class PendingDeletesTest {
     assertThat(store.all(0)).hasSize(KEYS + 1);
   }
 
-  /// An earlier version would not continue it after a crash.
+  /// An earlier version would not continue a pending delete after a crash.
   @ParameterizedTest
   @EnumSource
   void nothingIsPendingBelowTheFeatureLevel(Kind kind) {
@@ -495,8 +496,8 @@ class PendingDeletesTest {
     assertThat(reads.getLast()).isEqualTo(reads.getFirst()).isLessThan(100);
   }
 
-  /// The storage worker runs beside the readers. So a read may get spans that know more slices than
-  /// its snapshot has.
+  /// The storage worker runs concurrently with the readers. So a read may get spans that reflect
+  /// more slices of a delete than its snapshot has.
   @ParameterizedTest
   @EnumSource
   void slicesInTheMiddleOfAReadChangeNothing(Kind kind) {

@@ -120,7 +120,8 @@ class FileSystemTest {
     refuses("/a/x does not exist", () -> files.move("/a/x", "/"));
   }
 
-  /// If each only checked and then wrote, both directories could end up in each other, and be lost.
+  /// Two moves race to put each directory into the other. If each move only checked and then wrote,
+  /// both could succeed, and both directories would be lost.
   @Test
   void directoriesAreNeverLost() throws Exception {
     try (var threads = Executors.newFixedThreadPool(2)) {

@@ -72,7 +72,8 @@ class CallErrorTest {
     }
   }
 
-  /// Without the name of an error, as from etcd, its text decides.
+  /// If an error arrives without Quorate's name for it, as etcd's errors do, the client classifies
+  /// it by its text.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

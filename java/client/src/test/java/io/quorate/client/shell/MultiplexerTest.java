@@ -203,7 +203,8 @@ class MultiplexerTest implements Loop, Multiplexer.Streams {
     assertThat(second.error.reason()).isEqualTo(Failure.OUT_OF_SERVICE);
   }
 
-  /// Most codes would say that a write was refused.
+  /// On an ordinary call, most status codes would mean that a write was refused. When the shared
+  /// stream fails, its open writes have an unknown effect with any code.
   @Test
   void openWritesOfAFailedStreamMayHaveTakenEffect() {
     for (var code : Status.Code.values()) {

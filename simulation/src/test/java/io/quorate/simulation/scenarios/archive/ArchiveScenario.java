@@ -68,7 +68,8 @@ abstract class ArchiveScenario extends TransactionScenario {
     return valuesAt(backup.latest());
   }
 
-  /// The values at each moment that the error of an action offers.
+  /// Runs an action that must fail, and returns the values at each restore point that its error
+  /// message offers.
   List<String> valuesOfChoices(ThrowingCallable action) throws IOException {
     var failure = catchThrowableOfType(ArchiveException.class, action);
     assertThat(failure).as("the error").isNotNull();

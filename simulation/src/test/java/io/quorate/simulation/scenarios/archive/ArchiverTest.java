@@ -160,7 +160,8 @@ class ArchiverTest extends ArchiveScenario {
     assertThatThrownBy(() -> valuesAt(times.getFirst())).hasMessageContaining("It begins at");
   }
 
-  /// Readers must not take the missing files for damage.
+  /// Wherever the deletion of expired files is killed, readers of the archive must not take the
+  /// missing files for damage.
   @Test
   void retentionLeavesNoDamageWhereverItIsKilled() throws Exception {
     var settings = new Archiver.Settings(1_000, 2_000, LIMITS);

@@ -18,7 +18,8 @@ class CausesTest extends ArchiveScenario {
     assertThat(found).containsExactlyInAnyOrder(states);
   }
 
-  /// Its last call may have been waiting.
+  /// Stalls the backup's reading of a group, and waits for the end of its last call, which may be
+  /// waiting for entries.
   private void stall(int group) {
     backup.stall(each -> each == group);
     world.run(11 * SECOND);

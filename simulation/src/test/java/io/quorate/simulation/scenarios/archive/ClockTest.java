@@ -42,7 +42,8 @@ class ClockTest extends ArchiveScenario {
     assertThat(backup.log).anyMatch(line -> line.contains("has stepped ahead by 2592000 s"));
   }
 
-  /// If the clock was behind, the marks before the step may have writes from after that time.
+  /// If the clock was behind and then stepped forward, the restore points before the step may
+  /// contain writes from after the requested time.
   @Test
   void timeThatTheClockHasSkippedIsRefused() {
     start(ONE_BASE);

@@ -70,7 +70,8 @@ class DamageTest extends ArchiveScenario {
     return Bytes.of(bytes);
   }
 
-  /// The last moment is restored, or else the error leads to an earlier one.
+  /// Asserts that the damaged file is reported, and that either the last moment can be restored, or
+  /// the error names an earlier one that can.
   private void assertIsNamedAndHarmless(String name) throws IOException {
     assertThat(backup.problems()).as(name).isNotEmpty().allMatch(problem -> problem.contains(name));
     try {
@@ -127,7 +128,7 @@ class DamageTest extends ArchiveScenario {
     assertThat(lastValues()).isEqualTo("a=4");
   }
 
-  /// Nothing can tell that the newest file is missing.
+  /// The newest log file is left out, because nothing can tell that it is missing.
   @Test
   void missingOrShortenedFileIsFound() throws Exception {
     var newest = newestLog();
@@ -224,7 +225,8 @@ class DamageTest extends ArchiveScenario {
     assertThat(result.intervals()).hasSize(1);
   }
 
-  /// All checksums and revisions are right.
+  /// The test changes a value in the log but keeps all checksums and revisions valid, so that only
+  /// the hash can reveal the change.
   @Test
   void hashFindsAReplayThatDiffersFromTheNextBase() throws Exception {
     assertThat(Verification.of(backup.ports(), backup.catalog(), each -> each == 1).intervals())

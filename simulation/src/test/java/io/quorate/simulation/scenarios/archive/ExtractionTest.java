@@ -64,7 +64,8 @@ class ExtractionTest extends ArchiveScenario {
         .hasMessageContaining("does not have revision 100");
   }
 
-  /// The cluster may have given the revision of that commit to another write.
+  /// The extraction appends a commit that the archive lacks. The cluster may have given the
+  /// revision of that commit to another write.
   @Test
   void commitThatTheExtractionAppendsLiesInTheGap() throws Exception {
     start(ONE_BASE);
@@ -171,7 +172,7 @@ class ExtractionTest extends ArchiveScenario {
     }
   }
 
-  /// The base has a write that reaches the log only afterwards.
+  /// The base snapshot has a write that reaches the archive's log only afterwards.
   @Test
   void baseThatIsAheadOfTheLogDoesNotServeEarlierMoments() throws Exception {
     start(ONE_BASE);
@@ -195,7 +196,7 @@ class ExtractionTest extends ArchiveScenario {
   @Test
   void changesLeadToTheMomentBeforeADelete() throws Exception {
     start(ONE_BASE);
-    // So many keys are deleted in the background.
+    // Writes so many keys that their deletion runs in the background.
     for (int batch = 0; batch < 12; batch++) {
       var puts = TxnRequest.newBuilder();
       for (int i = 0; i < 100; i++) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the copy of an archive in a bucket.
 class UploadTest extends ArchiveScenario {
-  /// Counts the calls that change it, and fails at one of them.
+  /// An in-memory bucket that counts the calls that change it, and can fail at one of them.
   private final class MemoryBucket implements Bucket {
     final NavigableMap<String, byte[]> files = new TreeMap<>();
     final Set<String> read = new TreeSet<>();
@@ -167,7 +167,8 @@ class UploadTest extends ArchiveScenario {
     try (var extraction = Extraction.at(backup.ports(), catalog, time, null)) {
       assertThat(values(extraction)).isEqualTo("a=2");
       long first = catalog.generations().getLast().number();
-      // The newest file has the revisions that the result must pass.
+      // The newest log file is read too, because it has the revisions that the restored group must
+      // exceed.
       var needed =
           LongStream.concat(
               LongStream.rangeClosed(first, extraction.id().point().file()),

@@ -64,7 +64,8 @@ class BackupTest extends TransactionScenario {
     }
   }
 
-  /// A client writes rising numbers to the groups in turn. They reach one node late.
+  /// A client writes rising numbers to the groups in turn. The writes to one group reach one node
+  /// late.
   @Test
   void writesAreSavedInTheirOrder() {
     var groups = List.of("a", "b", "default");

@@ -76,7 +76,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Five nodes, on which the placed groups `a` and `b` lose their quorums. `default` keeps its own.
 class GroupRecoveryTest {
-  /// The floor at the start of the simulated clock.
+  /// The revision floor of a group that is recovered when the simulated clock starts.
   private static final long FLOOR = 365 * 86_400 * 100_000L;
 
   /// The number of the first recovered group.
@@ -161,7 +161,7 @@ class GroupRecoveryTest {
     scenario.until("the copy begins", () -> !directory(at).restores().pending().isEmpty());
   }
 
-  /// Makes a copy need several parts.
+  /// Writes so much data to the group `a` that a copy of it needs several parts.
   private void fill() {
     for (int i = 0; i < 30; i++) {
       calls.await(calls.put(scenario.site(1), "a", "large" + i, "x".repeat(20_000)));
@@ -429,7 +429,8 @@ class GroupRecoveryTest {
         host -> new PlacerTask.Settings(scenario.cluster.zoneOf(host), 600 * SECOND, true));
   }
 
-  /// With the flag, only the hellos of the other nodes keep the old voters from serving.
+  /// With `--serve-without-default`, only the hellos of the other nodes keep the old voters from
+  /// serving.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void oldVotersThatRestartServeNothingOld(boolean hasFlag) {
@@ -444,7 +445,7 @@ class GroupRecoveryTest {
     assertOldVotersServeNothingOld(old);
   }
 
-  /// Their links have stayed open, so they get no hello.
+  /// The links of the paused voters have stayed open, so these voters get no new hello.
   @Test
   void oldVotersThatWerePausedServeNothingOld() {
     place(3, 3);
@@ -583,7 +584,7 @@ class GroupRecoveryTest {
     }
   }
 
-  /// The client goes while the store is copied, or while the copy is sent.
+  /// The client cancels the recovery while the store is copied, or while the copy is sent.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void cancelledRecoveryLeavesNothingBehind(boolean isSending) {
@@ -655,7 +656,7 @@ class GroupRecoveryTest {
     assertThat(content("a")).containsKey("meanwhile");
   }
 
-  /// The late copy is complete, and only its last step is left.
+  /// Two recoveries overlap. The late one has completed its copy, and only its last step is left.
   @Test
   void lateRecoveryDoesNotReplaceTheRecoveredGroup() {
     place(3, 3);
@@ -766,7 +767,8 @@ class GroupRecoveryTest {
     assertEnded(false);
   }
 
-  /// If the quorum returned, it could replace such a decision with an abort.
+  /// The survivor has a transaction's commit decision in a log entry that may be undecided. If the
+  /// lost quorum returned, it could replace that decision with an abort.
   @Test
   void participantNeverGetsADecisionThatMayBeUndecided() {
     place(2, 2);

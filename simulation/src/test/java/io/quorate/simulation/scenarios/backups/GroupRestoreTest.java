@@ -50,7 +50,7 @@ class GroupRestoreTest extends AuthFixture {
   private static final String COPY = "copy";
   private static final int LAGGING = 2;
 
-  /// So small that a revision spans several parts.
+  /// A size of the parts of a restore that is so small that one revision spans several parts.
   private static final PartWriter.Size SIZE = new PartWriter.Size(2, 100);
 
   private static String errorOf(Failure failure) {

@@ -6,7 +6,7 @@ import io.quorate.simulation.world.Draw;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The trial throws if a token repeats, or a watch misses a rollback.
+/// Runs `RestoreTrial`, which throws if a fencing token repeats, or if a watch misses a rollback.
 class RestoreTrialTest {
   @ParameterizedTest
   @CsvSource({

@@ -97,7 +97,8 @@ class RestoredClusterTest {
         .contains("groups/1 does not belong", "began with snapshot 0 ");
   }
 
-  /// Otherwise a group could vote on a disk that is replaced before the cluster has begun.
+  /// A node opens no further group before it is admitted. Otherwise a group could vote on a disk
+  /// that is replaced before the cluster has begun.
   @Test
   void noGroupBeginsBeforeTheNodeIsAdmitted() {
     var first = world.host(0);

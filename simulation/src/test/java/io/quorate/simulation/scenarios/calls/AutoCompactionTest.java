@@ -17,7 +17,7 @@ import io.quorate.simulation.world.World;
 import io.quorate.store.cluster.directory.Retention;
 import org.junit.jupiter.api.Test;
 
-/// etcd-F13.
+/// Tests automatic compaction (etcd-F13).
 class AutoCompactionTest {
   private static final Rpc.Reply NOBODY_WAITS =
       new Rpc.Reply() {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// etcd-M9.
+/// Tests the periodic check for corruption (etcd-M9).
 @Tag("slow")
 class CorruptionCheckTest {
   private static final Rpc.Reply NOBODY_WAITS =
@@ -50,7 +50,7 @@ class CorruptionCheckTest {
         public void fail(RpcError why) {}
       };
 
-  /// Without invariant checks, which would stop a replica whose data differ.
+  /// A scenario without invariant checks, because they would stop a replica whose data differ.
   private final Scenario scenario =
       new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Checker.NONE);
 
@@ -161,7 +161,8 @@ class CorruptionCheckTest {
         : OptionalLong.empty();
   }
 
-  /// Each of the 30 pieces takes the follower about 50 ms, and earns it 24 times as much rest.
+  /// The slow follower needs about 50 ms to hash each of the 30 pieces, and the check then pauses
+  /// for 24 times as long.
   @Test
   void slowReplicaSetsThePace() throws Exception {
     fill();

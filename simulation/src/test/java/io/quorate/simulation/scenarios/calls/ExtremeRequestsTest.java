@@ -70,7 +70,8 @@ class ExtremeRequestsTest {
   private static final long SEED = Long.getLong("extremes.seed", 1);
   private static final int COMBINATIONS = Integer.getInteger("extremes.combinations", 20);
 
-  /// A new cluster takes longer than a request, but a long journal slows each restart.
+  /// How many requests share one cluster. Starting a new cluster takes longer than a request, but a
+  /// long journal slows each restart.
   private static final int REQUESTS_PER_CLUSTER = 6;
 
   /// These methods fail also without an extreme value, because their target does not exist.
@@ -111,7 +112,8 @@ class ExtremeRequestsTest {
                     .getMethodDescriptor()));
   }
 
-  /// Otherwise the extreme values would not get past the validation of other fields.
+  /// The base request of each method must be valid. Otherwise the extreme values would not get past
+  /// the validation of other fields.
   @ParameterizedTest
   @MethodSource("methods")
   void unchangedRequestIsValid(MethodDescriptor method) {
@@ -215,7 +217,8 @@ class ExtremeRequestsTest {
           group, LEASE, opened.getSession(), put(ExtremeRequest.KEY, LEASE));
     }
 
-    /// Earlier requests may have left a part of them.
+    /// Adds the test's user and role, and ignores errors, because earlier requests may have left
+    /// some of them in place.
     private void addUserAndRole() {
       var auth = "etcdserverpb.Auth/";
       var name = ExtremeRequest.NAME;
@@ -291,7 +294,8 @@ class ExtremeRequestsTest {
       scenario.serve();
     }
 
-    /// An alarm or a quota of the request is meant to refuse writes, so both are removed first.
+    /// Asserts that the cluster accepts a write. An alarm or a quota that the tested request has
+    /// set would rightly refuse it, so both are removed first.
     private void assertServes() {
       var unlimited = ConfigureGroupRequest.newBuilder().setName(ExtremeRequest.GROUP);
       unlimited.getSettingsBuilder().setQuotaBytes(0);

@@ -83,7 +83,8 @@ class ServiceEndTest {
     assertThat(second.error()).contains("out of service");
   }
 
-  /// The nodes that have seen the later start are down at first.
+  /// A node starts from an older copy of its data directory. The nodes that know of its later
+  /// start, and so can detect the copy, are down at first.
   @Test
   void olderCopyEndsItsStreamsAndRefusesReads() {
     third.host.crash(Loss.EVERYTHING);

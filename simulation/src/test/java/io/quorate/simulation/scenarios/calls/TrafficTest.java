@@ -198,7 +198,8 @@ class TrafficTest {
     return client;
   }
 
-  /// Each write waits longer than the session's timeout, and the others fill the inbox.
+  /// Under the rate limit, each write waits longer than the session's timeout, while the other
+  /// writes fill the connection's inbox.
   @Test
   void requestsOfATreeWaitAndKeepTheirSession() {
     var client = connect();

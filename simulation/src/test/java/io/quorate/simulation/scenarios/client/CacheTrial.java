@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 final class CacheTrial {
   private static final long MAX_AGE = 400 * MILLISECOND;
 
-  /// What a slow clock can lose within the maximum age.
+  /// The time that a slow clock can lose within the maximum age of a cached value.
   private static final long DRIFT = MAX_AGE * Profile.MAX_DRIFT_PPM / 1_000_000 + MILLISECOND;
 
   private static final int THREADS = 3;

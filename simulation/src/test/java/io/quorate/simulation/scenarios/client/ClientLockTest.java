@@ -162,7 +162,8 @@ class ClientLockTest extends ClientScenario {
     assertThat(tries.stream().map(this::result).filter(Optional::isPresent).count()).isEqualTo(6);
   }
 
-  /// A permit is free, so the client waits beyond its limit for the one that has the turn.
+  /// A permit is free, so the client keeps waiting beyond its own wait limit for the client ahead
+  /// of it in the queue. The call's deadline still ends the wait.
   @Test
   void waitForATurnEndsByItsDeadline() {
     client.network().imitateEtcd();

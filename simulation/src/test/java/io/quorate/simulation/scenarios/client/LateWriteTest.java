@@ -122,7 +122,8 @@ class LateWriteTest extends ClientScenario {
     result(put(client, VIEW, "order", "paid"));
   }
 
-  /// A copy of the commit could otherwise take effect at a node that has room.
+  /// A refused commit must be settled in its session. Otherwise a copy of the request could still
+  /// take effect at a node that has room.
   @Test
   void refusedCommitIsSettled() {
     raiseNoSpace();

@@ -64,7 +64,8 @@ class FitnessTest {
     scenario.write(learner);
   }
 
-  /// A learner calls no election that would wake the others.
+  /// A learner that misses the notice that its group goes to sleep starts no election, which would
+  /// wake the other replicas.
   @ParameterizedTest
   @MethodSource("io.quorate.simulation.scenarios.fixtures.Scenario#protocols")
   void learnerThatMissesTheNoticeOfSleepFindsItsLeaderAgain(Protocol protocol) {
@@ -96,7 +97,8 @@ class FitnessTest {
     assertThat(scenario.group(learner, GROUP_A).replica().isAsleep()).isTrue();
   }
 
-  /// Otherwise elections would take up to twelve times as long for half a minute.
+  /// If a recovered disk still counted as slow, elections would take up to twelve times as long for
+  /// half a minute.
   @Test
   void idleDiskThatHasRecoveredNoLongerCountsAsSlow() {
     var scenario = ChangeScenario.of(3, Raft.PROTOCOL);

@@ -79,7 +79,8 @@ class FullDiskTest {
     scenario.write(spare);
   }
 
-  /// Its group may need the replica for a quorum.
+  /// A replica must fetch its image soon after its disk has room again, because its group may need
+  /// it for a quorum.
   @Test
   void replicaTakesItsImageSoonAfterTheDiskHasRoom() {
     var lagging = scenario.followerOf(GROUP_A);

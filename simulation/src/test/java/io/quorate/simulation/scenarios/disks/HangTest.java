@@ -52,7 +52,8 @@ class HangTest {
         });
   }
 
-  /// Clients of another node can write again soon.
+  /// Asserts that the hanging leader is replaced, and that clients of another node can soon write
+  /// again.
   private void isReplaced(SimulatedHost hanging) {
     var other = scenario.followers().getFirst();
     for (int i = 0; i < 60; i++) {

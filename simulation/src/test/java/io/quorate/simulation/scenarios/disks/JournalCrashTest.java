@@ -359,8 +359,9 @@ class JournalCrashTest {
     assertThat(next.found.getLast()).isEqualTo(399);
   }
 
-  /// Earlier segments were deleted because this one had a durable frame. If the journal counted as
-  /// empty, the node would start its first era again with a disk that others know.
+  /// The earlier segments were deleted because the oldest remaining one had a durable frame, so the
+  /// lack of that frame is damage. If the journal counted as empty, the node would start its first
+  /// era again, with a disk id that other nodes already know.
   @Test
   void oldestSegmentWithoutItsFirstFrameIsDamaged() throws DamageException {
     var life = lifeOn(10);

@@ -26,8 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Three nodes with a replica of each group, and with a protocol for each. One full disk stops
-/// nothing, and each full node finds its way back.
+/// Tests three nodes that each have a replica of every group, with a different protocol for each
+/// group. One full disk does not stop the cluster, and each node with a full disk serves again
+/// later.
 class QuorumWithRoomTest {
   /// Free space within the reserve of a crowded disk.
   private static final long IN_RESERVE = 1 << 20;
@@ -71,7 +72,8 @@ class QuorumWithRoomTest {
     return scenario.calls.await(scenario.calls.status(at)).getWarningsList();
   }
 
-  /// The disk is not full, but the deletions that a compaction keeps make the image too large.
+  /// The disk is not full, but the image is too large for it because of the deletions that a
+  /// compaction keeps.
   @Test
   void deletionsMakeWayForAnImage() {
     full.host.crash(SimulatedDisk.Loss.NOTHING);
@@ -143,8 +145,8 @@ class QuorumWithRoomTest {
     scenario.verify();
   }
 
-  /// The full replica is larger than the leader's only because its compaction is late. It lacks no
-  /// entry, and no later write brings one.
+  /// The replica on the full disk is larger than the leader's only because its compaction is late.
+  /// It lacks no entry, and no later write brings one.
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
   void replicaThatLacksNothingReturnsToAnIdleGroup(String name) {
@@ -236,7 +238,7 @@ class QuorumWithRoomTest {
     assertThat(one.group(learner, GROUP_A).fitness()).isEqualTo(Fitness.DISK_FULL);
   }
 
-  /// What the replica has missed does not fit into its reserve.
+  /// The entries that the replica has missed do not fit into the reserve of its disk.
   @Test
   void neededVoterDoesNotFillItsDiskToCatchUp() {
     fill("a", "stays/", 20);

@@ -133,7 +133,8 @@ class QuotaTest {
     assertThat(call(other, "KV/Put", put("another"))).isEqualTo(DONE);
   }
 
-  /// The steps of the manual, at the leader.
+  /// Follows the manual's steps for an exceeded quota at the leader: deletes the keys, compacts,
+  /// and disarms the alarm.
   private void deleteCompactAndDisarm() {
     var leader = scenario.leader();
     var all =

@@ -78,7 +78,8 @@ class FollowingTest extends AuthFixture {
                 to.revision())));
   }
 
-  /// The group then has the key `a` at revision 5.
+  /// Takes the group through the copy phase of a move into the following phase. The group then has
+  /// the key `a` at revision 5.
   private void follow() {
     enter(0, Phase.COPYING);
     assertThat(feed(Position.START, Position.endOf(5), created("a", 5, 0))).isEqualTo(ALLOWED);

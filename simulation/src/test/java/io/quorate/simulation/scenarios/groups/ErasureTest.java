@@ -24,7 +24,8 @@ class ErasureTest extends GroupFixture {
     super(Scenario.ofThree(Raft.PROTOCOL));
   }
 
-  /// @param writes enough of them fill several segments, whose files are reused
+  /// @param writes the number of writes; a large number fills several segments, whose files are
+  ///   reused
   private void fill(int writes) {
     create(0, "shop", "raft");
     create(0, "blog", "zab");

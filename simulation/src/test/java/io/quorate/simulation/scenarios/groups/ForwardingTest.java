@@ -89,7 +89,8 @@ class ForwardingTest {
     return scenario.calls.await(scenario.calls.readAll(scenario.site(1), "a")).getKvsList();
   }
 
-  /// The founder that serves the forwarded calls. The first call may only find the leader.
+  /// Returns the founder that serves the forwarded calls. It makes two calls, because the first may
+  /// only serve to find the leader.
   private Site server() {
     scenario.calls.await(scenario.calls.put(joined, "a", "probe", ""));
     var put = scenario.calls.await(scenario.calls.put(joined, "a", "probe", ""));

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests when idle groups sleep and wake up.
 class GroupSleepTest extends GroupFixture {
-  /// The invariant checks cannot tell two groups with the same protocol apart.
+  /// The scenario has no invariant checks, because they cannot tell two groups with the same
+  /// protocol apart.
   GroupSleepTest() {
     super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Checker.NONE));
   }
@@ -39,7 +40,7 @@ class GroupSleepTest extends GroupFixture {
     return IntStream.range(0, 3).filter(node -> group(node).isLeader()).findFirst().orElseThrow();
   }
 
-  /// Each message takes the same time, so none overtakes another.
+  /// Gives every message the same delay, so that none overtakes another.
   private void useOrderedLinks(long oneWayNanos) {
     world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     world.network().apart(oneWayNanos);
@@ -54,7 +55,7 @@ class GroupSleepTest extends GroupFixture {
     }
   }
 
-  /// Otherwise a hand-over could wake the group.
+  /// Keeps the leaders where they are, because a hand-over could wake the group.
   private void keepLeaders() {
     world.host(0).onLoop(() -> Scenario.nodeOf(world.host(0)).keepLeaders(600 * SECOND));
     world.run(SECOND);

@@ -231,7 +231,7 @@ class GroupTest extends GroupFixture {
         });
   }
 
-  /// A client keeps its calls open, and makes more requests on them.
+  /// A client keeps its calls to a deleted group open, and sends more requests on them.
   @Test
   void openCallsOfADeletedGroupDoNotStopANode() {
     scenario.checkCorruption(SECOND);

@@ -124,7 +124,8 @@ class LevelGateTest {
     assertThat(old.scenario.store(follower).featureLevel()).isEqualTo(FeatureLevel.OLDEST_PEER);
   }
 
-  /// The nodes without a link may be too old for the level, and the group needs them.
+  /// A follower must not raise the feature level while it has no links to a quorum: the nodes that
+  /// it cannot reach may be too old for that level, and the group needs them.
   @Test
   void followerWithoutLinksToAQuorumRaisesNothing() {
     var old = new OldCluster(5, Raft.PROTOCOL);
@@ -172,7 +173,8 @@ class LevelGateTest {
     old.assertRisen();
   }
 
-  /// Each node crashes at its first disk operation of the rise, then at its second, and so on.
+  /// Each node crashes at its first disk operation while the feature level is raised, then at its
+  /// second, and so on.
   @ParameterizedTest
   @Variants.OneProtocol
   void crashAtEachDiskOperationOfTheRise(Protocol protocol) {
@@ -200,7 +202,7 @@ class LevelGateTest {
     assertThat(operations).isGreaterThan(2);
   }
 
-  /// At a low level, a deletion that was interrupted ends only if its client repeats it.
+  /// At a low feature level, an interrupted deletion finishes only if its client repeats it.
   @Test
   void riseDoesNotFinishAnOldDeletion() {
     var old = new OldCluster(3, Raft.PROTOCOL);

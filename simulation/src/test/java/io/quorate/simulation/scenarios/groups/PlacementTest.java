@@ -400,7 +400,8 @@ class PlacementTest {
     assertThat(scenario.voters(GROUP_A)).isEqualTo(before);
   }
 
-  /// The undrain comes so soon that the move finishes although it is taken back.
+  /// The node is undrained so soon after the drain that the move of its replica finishes although
+  /// the plan has taken it back.
   @ParameterizedTest
   @ValueSource(ints = {20, 60})
   void movesComeToRestAfterABriefDrain(int millis) {

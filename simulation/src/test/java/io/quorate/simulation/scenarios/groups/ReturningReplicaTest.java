@@ -68,8 +68,8 @@ class ReturningReplicaTest {
     return store(steady, Node.DEFAULT_GROUP).plan();
   }
 
-  /// Plans the third replica on a node. The other one is drained, or the placer would take the move
-  /// back.
+  /// Plans the third replica on one of two nodes. The other of the two is drained, because the
+  /// placer would otherwise undo the move.
   private void beginMoveTo(long node) {
     long other = node == homeId ? spareId : homeId;
     scenario.propose(steady, Node.DEFAULT_GROUP, new PlanChange.Drain(node, false).command());
@@ -98,14 +98,15 @@ class ReturningReplicaTest {
     }
   }
 
-  /// The durable directories of the group at home. A restart must follow.
+  /// Makes the group's store on its original node durable, and lists the group's directories there.
+  /// A restart must follow.
   private List<String> directories() {
     home.host.onLoop(() -> store(home, GROUP_A).makeDurable(() -> {}));
     scenario.world.run(SECOND);
     return scenario.cluster.machines.storage(home.host, GROUP_A).list();
   }
 
-  /// The replica at home has everything, also after a restart.
+  /// Asserts that the replica on the original node has all data, also after a restart.
   private void assertReturned() {
     for (int life = 0; life < 2; life++) {
       scenario.until("it votes", () -> plan().isReached(GROUP_A));
@@ -174,7 +175,7 @@ class ReturningReplicaTest {
     assertReturned();
   }
 
-  /// Measuring alone would not read the value files.
+  /// Reads the whole snapshot, because only measuring its size would not read the value files.
   private byte[] readAndClose(StoreSnapshot snapshot) {
     var file = new WireWriter();
     home.host.onLoop(() -> snapshot.measure(() -> SnapshotFiles.take(snapshot, file)));

@@ -55,7 +55,8 @@ class CalmLeadersTest {
     }
   }
 
-  /// The third node is remote, but would not be if the other two were 10 ms further apart.
+  /// Places the nodes in three regions. The third node counts as remote, but would not if the other
+  /// two were 10 ms further apart.
   private void spread() {
     var regions = Regions.ofMillis(30, 80, 100);
     var ids = scenario.cluster.sites().stream().map(site -> site.host.id()).toList();
@@ -100,7 +101,8 @@ class CalmLeadersTest {
     assertThat(getsGroupWithin(host, 15 * SECOND)).isTrue();
   }
 
-  /// Its links may lose packets, which the pings do not show yet.
+  /// A host that was silent gets its groups back only later, because its links may lose packets,
+  /// which the pings do not show yet.
   @Test
   void hostThatWasSilentGetsItsGroupsBackLater() {
     var host = scenario.site(1).host;

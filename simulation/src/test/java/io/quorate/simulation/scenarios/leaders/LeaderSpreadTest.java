@@ -200,7 +200,8 @@ class LeaderSpreadTest {
     assertThat(led()).containsOnly(3L);
   }
 
-  /// Its disk may hang again, and would then stop the same groups again.
+  /// A disk that has hung may hang again, and would then stop the same groups again if its node led
+  /// them.
   @Test
   void nodeWhoseDiskHungGetsNoLeadersForAWhile() {
     createGroups();

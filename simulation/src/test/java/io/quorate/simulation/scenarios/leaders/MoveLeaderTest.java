@@ -59,7 +59,7 @@ class MoveLeaderTest {
     assertThat(world.leader()).isSameAs(target);
   }
 
-  /// etcd-M17.
+  /// The transfer of the leadership times out with etcd's error (etcd-M17).
   @Test
   void transferToAnUnreachableTargetTimesOut() {
     scenario.beginServing();

@@ -21,9 +21,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// C16 with partial connectivity between five nodes. If a node with the newest log reaches a
-/// quorum, there must be a stable leader within four election timeouts, whichever node led before.
-/// Otherwise terms must not grow. Nodes are numbered from 1, as in the sources of the scenarios.
+/// Checks the invariant C16 with partial connectivity between five nodes. If a node with the newest
+/// log reaches a quorum, there must be a stable leader within four election timeouts, whichever
+/// node led before. Otherwise terms must not grow. Nodes are numbered from 1, as in the sources of
+/// the scenarios.
 @Tag("slow")
 @Tag(Variants.TAG)
 class PartialConnectivityTest {
@@ -48,7 +49,8 @@ class PartialConnectivityTest {
     return beginnings(1);
   }
 
-  /// The same without node 1 as the first leader, because a former leader has the newest log.
+  /// Combinations of protocol, first leader, seed and options in which node 1 is not the first
+  /// leader, because a former leader has the newest log.
   static Stream<Arguments> beginningsAside() {
     return beginnings(2);
   }
@@ -83,7 +85,8 @@ class PartialConnectivityTest {
       var agreeing = Protocols.named(protocol);
       scenario = new Scenario(seed, World.Settings.of(NODES, 0, agreeing, options));
       world = scenario.world;
-      // Otherwise a leader would hand over to a node with more links: see SickLeaderTest.
+      // Hides the lag measurements, because a leader would otherwise hand over to a node with more
+      // links. SickLeaderTest tests that.
       world.network().showLags(false);
       if (seed == SEED_WITH_ONLY_TIMEOUTS) {
         world.network().hideSilence();

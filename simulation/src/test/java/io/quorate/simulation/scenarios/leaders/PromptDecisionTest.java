@@ -32,7 +32,8 @@ class PromptDecisionTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("key0");
   private static final long STEP = MILLISECOND / 20;
 
-  /// Above the delay of the network, and below that of a usual notice.
+  /// The time within which a follower must learn a decision. It is above the delay of the network,
+  /// and below the usual delay of a notice of decisions.
   private static final long PROMPT = 3 * MILLISECOND / 2;
 
   private static final class Trial {

@@ -8,7 +8,8 @@ import io.quorate.simulation.scenarios.fixtures.Scenario;
 import org.junit.jupiter.api.Test;
 
 class ResetLinkTest {
-  /// With one group, followers send nothing to each other, so only the new hello shows life.
+  /// With only one group, followers send nothing to each other, so only the hello on the new link
+  /// shows that the other follower is up.
   @Test
   void followerCountsAsUpAgainAfterItsLinkWasReset() {
     var scenario = Scenario.ofThree(Raft.PROTOCOL);

@@ -107,7 +107,8 @@ class SickLeaderTest {
     assertThat(isLeftWithin(first.host, IN_TIME + lost)).isTrue();
   }
 
-  /// All nodes lack CPU time, so none is sick. A collection stops the leader again and again.
+  /// All nodes lack CPU time, so none counts as slower than the others. A garbage collection pauses
+  /// the leader again and again.
   @Test
   void overloadedLeaderOutlastsPausesAboveTheElectionTimeout() {
     begin(Map.of("default", protocol.name(), "sleeping", protocol.name()));
@@ -137,7 +138,8 @@ class SickLeaderTest {
     assertThat(world.leader()).isEqualTo(first.host);
   }
 
-  /// The values pile up behind each lost packet, so the links look full.
+  /// Large values pile up behind each lost packet, so the lossy links look as if they were merely
+  /// full.
   @Test
   void lossyLeaderUnderLoadCountsAsSlow() {
     begin();
@@ -188,7 +190,8 @@ class SickLeaderTest {
     assertThat(isLeftWithin(first.host, IN_TIME + SECOND)).isTrue();
   }
 
-  /// Each ping happens to arrive while the node runs.
+  /// The node's loop runs late, but no ping shows it, as if each ping happened to arrive while the
+  /// node runs.
   @Test
   void lateLoopCountsAlthoughNoPingIsLate() {
     begin();
@@ -320,7 +323,7 @@ class SickLeaderTest {
     checkNobodyMoves(30 * SECOND);
   }
 
-  /// Whichever node leads is slow.
+  /// The load slows down whichever node leads, so moving the leadership does not help.
   @Test
   void loadThatSlowsEachLeaderMovesItEverMoreRarely() {
     begin();

@@ -21,8 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 
-/// A leader whose host acknowledges nothing is left within a few heartbeats, and a paused one is
-/// not.
+/// Followers abandon a leader within a few heartbeats if its host acknowledges no packets, but not
+/// if its process is only paused.
 @ParameterizedClass
 @Variants.OneProtocol
 class SilentHostTest {

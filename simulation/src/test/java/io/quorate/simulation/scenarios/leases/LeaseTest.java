@@ -93,7 +93,8 @@ class LeaseTest {
     assertThat(watch.coverage()).containsKey("read answered by a lease");
   }
 
-  /// Beyond the bound, stale reads are possible. The checks must detect them.
+  /// If clocks drift beyond the bound that the lease assumes, stale reads are possible. The
+  /// invariant checks must detect them.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void clockDriftBeyondTheBoundIsDetected(long seed) {

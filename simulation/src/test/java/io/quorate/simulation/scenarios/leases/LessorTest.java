@@ -153,7 +153,8 @@ class LessorTest {
     goesSoon();
   }
 
-  /// etcd-156: even if the node has not applied the grant yet.
+  /// Any node renews a lease right after its grant, even if that node has not applied the grant yet
+  /// (etcd-156).
   @Test
   void grantIsKnownToEveryNodeAtOnce() {
     grant();
@@ -185,7 +186,7 @@ class LessorTest {
     assertThat(state.remainingNanos()).isBetween(3_900 * MILLISECOND, 4 * SECOND);
   }
 
-  /// SK04, L6.
+  /// A new leader gives each lease its full TTL again (SK04, L6).
   @Test
   void newLeaderRestartsEachTtl() {
     grant();
@@ -216,7 +217,7 @@ class LessorTest {
     renewed(deposed);
   }
 
-  /// etcd-162, L7.
+  /// A lease whose expiry is already proposed is not renewed (etcd-162, L7).
   @Test
   void expiringLeaseIsNotRenewed() {
     grant();
@@ -262,7 +263,7 @@ class LessorTest {
     goesSoon();
   }
 
-  /// etcd-163.
+  /// Without a leader, requests about leases fail after a timeout (etcd-163).
   @Test
   void withoutALeaderLeaseRequestsFail() {
     grant();

@@ -133,7 +133,8 @@ class LockFaultsTest {
       }
     }
 
-    /// Leaves the call, and lets its node know later.
+    /// Abandons a call in order to repeat it. The node of an abandoned lock call learns only later
+    /// that its client has gone.
     private void repeat(PendingCall<?> left) {
       repeated++;
       call = null;

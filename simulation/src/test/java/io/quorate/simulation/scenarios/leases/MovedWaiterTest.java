@@ -42,7 +42,7 @@ class MovedWaiterTest {
     return requireNonNull(scenario.cluster.siteOf(scenario.voters(GROUP_A).get(place)));
   }
 
-  /// @param lease 0: the node grants one
+  /// @param lease the id of the waiter's lease, or 0 to let the node grant one
   private AdminCall<?> enter(Site at, String service, long lease) {
     if (lease != 0) {
       var grant = LeaseGrantRequest.newBuilder().setID(lease).setTTL(600);

@@ -53,7 +53,8 @@ class QueueServiceTest {
     return ByteString.copyFromUtf8("q/" + key);
   }
 
-  /// All keys below `q/`, or only those before another key.
+  /// Returns the range of all keys below `q/` if `end` is empty, and otherwise of the keys before
+  /// `end`.
   private static QueueRange range(String end) {
     return QueueRange.newBuilder()
         .setKey(key(""))
@@ -194,8 +195,8 @@ class QueueServiceTest {
         .isZero();
   }
 
-  /// The key before is deleted at any moment around the read of the queue and the start of the
-  /// watch, and its deletion is compacted.
+  /// The waiter's predecessor key is deleted at any moment around the read of the queue and the
+  /// start of the watch, and its deletion is compacted.
   @Test
   void noDeletionIsMissed() {
     for (int i = 0; i < 60; i++) {
@@ -218,7 +219,8 @@ class QueueServiceTest {
     }
   }
 
-  /// Otherwise a client at this node would miss that it is the first.
+  /// A node that is cut off must fail a waiting call. Otherwise its client would not learn that it
+  /// has become the first in the queue.
   @Test
   void nodeThatIsCutOffDoesNotAnswer() {
     enter(scenario.leader(), "a", "");

@@ -35,7 +35,8 @@ class EraBorderTest {
     reader.host.clock().drift(-990_000);
     var fromFormer = scenario.cut(former, reader);
     scenario.planRemoval(first, former);
-    // It must not learn that the new era is confirmed, or it would delete its replica.
+    // The former leader must not learn that the new era is confirmed, or it would delete its
+    // replica.
     scenario.world.runUntil(leaving::hasLeft, SECOND / 100_000, 5 * SECOND);
     scenario.withhold(former, Node.DEFAULT_GROUP);
     Stream.of(1, 2, 3).forEach(each -> scenario.cut(scenario.site(each), former));
@@ -83,7 +84,7 @@ class EraBorderTest {
     assertThat(restarted.applied()).isGreaterThanOrEqualTo(restarted.era().base());
   }
 
-  /// @return what mends the links
+  /// @return actions that restore the links
   private static List<Runnable> cutOff(ChangeScenario scenario, Site site) {
     return Stream.of(scenario.site(1), scenario.site(2))
         .flatMap(other -> Stream.of(scenario.cut(site, other), scenario.cut(other, site)))

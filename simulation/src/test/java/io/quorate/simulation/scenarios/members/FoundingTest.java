@@ -55,7 +55,8 @@ class FoundingTest {
     scenario.verify();
   }
 
-  /// The checks know only one cluster.
+  /// Erases the first node's disk and turns the invariant checks off, because they support only one
+  /// cluster.
   private void loseFirstDiskUnwatched() {
     scenario.cluster.loseDisk(first);
     scenario.world.replaceChecker(Checker.NONE);
@@ -137,7 +138,8 @@ class FoundingTest {
     scenario.calls.await(scenario.put(first, "default"));
   }
 
-  /// They admit each other at once, so they may begin before the third node has connected.
+  /// Two empty founders admit each other at once, so they may begin a new cluster before the third
+  /// node has connected.
   @Test
   void twoFoundersServeNoClusterBesideTheRestOfTheirs() {
     loseFirstDiskUnwatched();
@@ -153,7 +155,8 @@ class FoundingTest {
     assertThat(outOfService(second)).contains("quorate member replace n2");
   }
 
-  /// The hello of a node before 0.8.0. Those before 0.3.0 say nothing about their data.
+  /// Encodes a hello as versions before 0.8.0 send it. Versions before 0.3.0 say nothing about
+  /// their data in it.
   private static Bytes oldHello(String version, long level, boolean tellsSituation) {
     var out = new WireWriter();
     out.u32(0x51_48_49_21);

@@ -84,7 +84,8 @@ class JoiningTest {
     return scenario;
   }
 
-  /// Like a node that was lost before an upgrade, it never says that it supports the feature level.
+  /// The fifth founder never reports that it supports the current feature level, like a node that
+  /// was lost before an upgrade.
   @Test
   void founderThatNeverReportedItsLevelIsReplaced() {
     var scenario = withoutFifthFounder();
@@ -128,8 +129,8 @@ class JoiningTest {
     scenario.write(scenario.site(4));
   }
 
-  /// The copy knows only nodes that are gone. Of the present voters, only the slow one can tell
-  /// that it is a copy.
+  /// A node starts from an old copy of its data directory, which knows only nodes that are gone. Of
+  /// the present voters, only the slow one can tell that it is a copy.
   @Test
   void olderCopyWaitsForTheVotersOfANewEra() {
     var scenario = new ChangeScenario(3, RAFT);
@@ -189,7 +190,8 @@ class JoiningTest {
     };
   }
 
-  /// A restart takes the directory back to a state that does not name the replica yet.
+  /// A restart takes the node's directory of groups back to a state that does not name the new
+  /// replica yet.
   @Test
   void newReplicaSurvivesAnEarlierDirectory() {
     var scenario = ChangeScenario.of(1, RAFT);
@@ -246,7 +248,8 @@ class JoiningTest {
     scenario.verify();
   }
 
-  /// With etcd, a cluster of one node stops here until the second one has caught up.
+  /// A cluster of one node keeps serving while an added node is down. With etcd, it would stop
+  /// until the second node has caught up.
   @ParameterizedTest
   @MethodSource("io.quorate.simulation.scenarios.fixtures.Scenario#protocols")
   void nodeThatIsNotInStepGetsNoVote(Protocol protocol) {

@@ -148,7 +148,8 @@ class LeavingTest {
     scenario.verify();
   }
 
-  /// An open stop-sign could promote the learner.
+  /// The removal of a learner waits for each group, because a stop-sign that is still undecided
+  /// could promote the learner.
   @Test
   void removalWaitsForAGroupInWhichTheNodeOnlyLearns() {
     var scenario = ChangeScenario.of(1, RAFT);
@@ -236,7 +237,8 @@ class LeavingTest {
     scenario.verify();
   }
 
-  /// A restart takes the directory back to a state that names the replica.
+  /// A restart could take the node's directory of groups back to a state that still names the
+  /// deleted replica.
   @Test
   void replicaIsDeletedOnlyWithADurableDirectory() {
     var scenario = ChangeScenario.of(3, RAFT);

@@ -62,7 +62,7 @@ class NewHistoryTest extends ClientScenario {
     public void onFailure(CallError why) {}
   }
 
-  /// The new revision is below, equal to, and above the one that the client has seen.
+  /// The revision of the new cluster is below, equal to, or above the one that the client has seen.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5})
   void localViewFollowsTheNewHistory(int laterWrites) {

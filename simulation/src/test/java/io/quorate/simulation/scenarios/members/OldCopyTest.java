@@ -130,8 +130,8 @@ class OldCopyTest {
     assertThat(decided(other)).isGreaterThanOrEqualTo(decided);
   }
 
-  /// What a node says about its journal must not outdate its own directory, whatever it loses in a
-  /// crash.
+  /// A node must never tell others of more progress in its journal than its own data directory has
+  /// after a crash. Otherwise it would be refused as an old copy.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void nodeReturnsAfterEveryCrash(long seed) {

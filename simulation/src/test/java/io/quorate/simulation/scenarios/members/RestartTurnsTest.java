@@ -78,7 +78,8 @@ class RestartTurnsTest {
     scenario.verify();
   }
 
-  /// As when DNS gives each of two restarted nodes the former address of the other one.
+  /// Two nodes cannot reach each other, as when DNS gives each of two restarted nodes the former
+  /// address of the other one.
   @Test
   void nodeThatAloneLinksTheOthersKeepsRunning() {
     scenario = ChangeScenario.of(3, Raft.PROTOCOL);

@@ -15,8 +15,8 @@ class BarrierDateTest extends LocalReadsFixture {
     super(Raft.PROTOCOL);
   }
 
-  /// The pause comes before each reading of the clock in turn. Meanwhile, the others elect a leader
-  /// and write.
+  /// The leader is paused before its first reading of the clock, then before its second, and so on.
+  /// During the pause, the other nodes elect a leader and write.
   @Test
   void pauseWithinATurnMakesNoBoundedReadTooOld() {
     scenario.calls.await(

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The shortcuts of far writes and reads are safe. All nodes are 40 ms apart, and node 1 leads the
-/// group `a`.
+/// Tests that the shortcuts for writes and reads at nodes far from the leader are safe. All nodes
+/// are 40 ms apart, and node 1 leads the group `a`.
 @ParameterizedClass
 @Variants.OneProtocol
 @Tag("slow")
@@ -129,7 +129,7 @@ class FarCallTest {
     scenario.world.network().heal();
   }
 
-  // Reads after a write that only its origin knows to be decided
+  // Reads after a write that only the proposing node knows to be decided
 
   private void readAfterAnUntoldDecision(int reader) {
     var toThird = cut(1, 3);
@@ -149,7 +149,8 @@ class FarCallTest {
     readAfterAnUntoldDecision(reader);
   }
 
-  /// A lease of 10 ms has always ended, so the leader confirms the read in a round.
+  /// A leader lease of 10 ms has always expired by the time of the read, so the leader confirms the
+  /// read with a quorum.
   @ParameterizedTest
   @ValueSource(ints = {10, 500})
   void leaderWithALeaseCoversTheMarkedEntry(int leaseMillis) {
@@ -178,7 +179,7 @@ class FarCallTest {
     assertThat(read.response().getCount()).isOne();
   }
 
-  // What an origin counts
+  // The acknowledgements that a proposing node counts
 
   @Test
   void originWaitsUntilAQuorumHasFlushed() {
@@ -252,7 +253,7 @@ class FarCallTest {
     assertUnanswered(put(2));
   }
 
-  // What a reader counts
+  // The confirmations that a reading node counts
 
   /// The others elect a leader and write, while the clock of node 1 is almost stopped.
   ///

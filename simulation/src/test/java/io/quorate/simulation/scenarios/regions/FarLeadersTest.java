@@ -81,7 +81,8 @@ class FarLeadersTest {
         .whenOver(() -> world.timeline().in(MILLISECOND, () -> keepWriting(at, bytes)));
   }
 
-  /// Each message from the second node then waits for about two seconds.
+  /// Saturates the links from the second node, so that each of its messages waits for about two
+  /// seconds.
   private void fillLinks() {
     for (int to : List.of(1, 3)) {
       world.network().narrow(scenario.site(2).host.id(), scenario.site(to).host.id(), 100_000);
@@ -258,7 +259,8 @@ class FarLeadersTest {
     assertThat(saved).contains("acknowledged");
   }
 
-  /// One piece for each round trip would take 3.2 s for the pieces alone.
+  /// The sender must keep several pieces of the image in flight. With one piece per round trip, the
+  /// pieces alone would take 3.2 s.
   @Test
   void imageFillsALongLink() {
     beginWithThirdSiteAway(200);

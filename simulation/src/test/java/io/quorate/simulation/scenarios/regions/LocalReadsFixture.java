@@ -59,7 +59,8 @@ abstract class LocalReadsFixture {
         site(2), ChangeScenario.switching("a", "").setLocalReadsMillis(delayMillis));
   }
 
-  /// Afterwards, all nodes renew their barriers.
+  /// Turns local reads on with the given delay. Afterwards, all nodes keep renewing their read
+  /// barriers.
   final void readLocally(int delayMillis) {
     scenario.calls.await(beginChange(delayMillis));
     List.of(1, 2, 3).forEach(this::get);

@@ -39,7 +39,8 @@ class LocalReadsSafetyTest extends LocalReadsFixture {
     }
   }
 
-  /// Without a distance, only the margin for the clocks keeps the read from being stale.
+  /// The network has no delay here, so only the safety margin for clock drift keeps the read from
+  /// being stale.
   @Test
   void isolatedReaderStopsBeforeAFastClockApplies() {
     scenario.world.network().apart(0);
@@ -63,7 +64,8 @@ class LocalReadsSafetyTest extends LocalReadsFixture {
     assertReadSeesThePut(3);
   }
 
-  /// The leader gets no acknowledgement of the put, but its origin decides it.
+  /// The leader gets no acknowledgement of the put, but the node that proposed it counts a quorum
+  /// and decides it.
   @Test
   void barrierCoversAWriteThatOnlyItsOriginHasDecided() {
     readLocally(DELAY_MILLIS);

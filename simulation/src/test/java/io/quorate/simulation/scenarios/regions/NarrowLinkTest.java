@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A node catches up over a link that carries little, and gets each answer once.
 class NarrowLinkTest {
-  /// @param values few need entries, and many need an image
+  /// @param values the number of missed values; the follower fetches a few as log entries, and many
+  ///   as an image
   @ParameterizedTest
   @CsvSource({"4, 10000", "40, 100000", "40, 25000"})
   void followerCatchesUp(int values, long bytesPerSecond) {

@@ -83,7 +83,8 @@ class StarvationTest extends TransactionScenario {
   @Test
   void rangeIsServedAmongWriters() {
     keepCommitting(CLIENTS, (key, value) -> writing("b", key, value));
-    // A few lists may all find a gap between the locks, even without a claim.
+    // Lists many times, because a few lists might all find a gap between the locks, even without
+    // claiming the keys.
     for (int i = 0; i < 12; i++) {
       assertThat(timeOf(list(i % 3))).isLessThan(SECOND / 4);
     }

@@ -127,7 +127,7 @@ class TransactionTest extends TransactionScenario {
     assertNothingLeft();
   }
 
-  /// It has read one group before the other transaction, and the other one after it.
+  /// A reader has read one group before a transaction across groups, and the other group after it.
   @Test
   void halfOfATransactionIsNotConfirmed() throws Exception {
     var before = reading("b", "k");
@@ -153,7 +153,8 @@ class TransactionTest extends TransactionScenario {
     done(call(0, "etcdserverpb.KV/DeleteRange", in(group), request, DeleteRangeResponse.parser()));
   }
 
-  /// The key may have been in this group while another group confirmed its absence.
+  /// A key that was created and deleted again is a conflict, because it may have been in this group
+  /// while another group confirmed its absence there.
   @Test
   void keyThatCameAndWentIsAConflictForAReader() {
     putAndDelete("a", "job");
@@ -223,7 +224,7 @@ class TransactionTest extends TransactionScenario {
     assertNothingLeft();
   }
 
-  /// Keys and revisions may look the same as before.
+  /// A group that was deleted and created again may have the same keys and revisions as before.
   @Test
   void readOfADeletedGroupIsAConflict() {
     done(put(1, "b", "k", "old"));

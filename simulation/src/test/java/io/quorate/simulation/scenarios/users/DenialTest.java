@@ -43,15 +43,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DenialTest extends AuthFixture {
   private static final Set<String> OPEN = Set.of("Auth/Authenticate", "Auth/AuthStatus");
 
-  /// They need no permission in a group.
+  /// The methods that any user may call, without a permission in a group.
   private static final Set<String> FOR_ANY_USER =
       Set.of("Groups/List", "Groups/Overview", "Groups/Activity", "Users/LogOut");
 
-  /// They need some permission in the group, but none for a key.
+  /// The methods that need some permission in the group, but none for a particular key.
   private static final Set<String> FOR_USERS_OF_THE_GROUP =
       Set.of("Cluster/MemberList", "Maintenance/Status", "Inspect/Status", "Lease/LeaseTimeToLive");
 
-  /// They work for the user who has the keys, the lease and the session of the request.
+  /// The methods that the user who owns the keys, the lease and the session of the request may
+  /// call.
   private static final Set<String> FOR_THE_OWNER =
       Set.of(
           "KV/Range",
@@ -83,7 +84,8 @@ class DenialTest extends AuthFixture {
           "Users/Permissions",
           "Auth/RoleGet");
 
-  /// A tenant's administrator may call them whatever group it names, because they concern no group.
+  /// The methods that a tenant's administrator may call whichever group the call names, because
+  /// they concern no group.
   private static final Set<String> FOR_ADMINISTRATORS =
       Set.of(
           "Auth/AuthEnable",
@@ -99,7 +101,7 @@ class DenialTest extends AuthFixture {
           "Auth/RoleDelete",
           "Users/Permissions");
 
-  /// An administrator may call them in its home, and other users may not.
+  /// The methods that a tenant's administrator may call in its home group, and other users may not.
   private static final Set<String> IN_THE_HOME =
       Set.of(
           "Auth/RoleGrantPermission",
@@ -204,7 +206,7 @@ class DenialTest extends AuthFixture {
   }
 
   /// The owner and another administrator of a tenant make a call in each group, and with each name
-  /// of others. The request has the lease and the session of another tenant.
+  /// of a foreign user, role or group. The request has the lease and the session of another tenant.
   @ParameterizedTest
   @MethodSource("methods")
   void noAdministratorReachesBeyondItsTenant(MethodDescriptor method) throws Exception {

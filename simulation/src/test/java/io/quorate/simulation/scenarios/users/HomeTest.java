@@ -78,7 +78,8 @@ class HomeTest extends AuthFixture {
     return settle("ann", OTHER);
   }
 
-  /// The node's replica of `default` takes no part, while the node stays connected.
+  /// Stops or resumes the participation of the lagging node's replica of `default`. The node stays
+  /// connected.
   private void withhold(boolean isWithheld) {
     var host = world.host(LAGGING);
     host.onLoop(() -> Scenario.nodeOf(host).group().replica().withhold(isWithheld));

@@ -28,7 +28,7 @@ class MinPolicyVersionTest extends AuthFixture {
     return Scenario.nodeOf(world.host(node)).groups().get(place);
   }
 
-  /// The node's replica of a group takes no part, while the node stays connected.
+  /// Stops or resumes the participation of a node's replica in a group. The node stays connected.
   private void withhold(int node, int place, boolean isWithheld) {
     world.host(node).onLoop(() -> group(node, place).replica().withhold(isWithheld));
     world.run(isWithheld ? 3 * SECOND : 0);
@@ -144,7 +144,8 @@ class MinPolicyVersionTest extends AuthFixture {
         .isEqualTo("9 etcdserver: role name not found");
   }
 
-  /// The call waits for the group, which has no minimum version yet when the node learns of it.
+  /// The call waits for the new group, which has no minimum policy version yet when the lagging
+  /// node learns of it.
   @Test
   void newGroupRefusesAWriteThatWasCheckedBeforeItsCreation() {
     withhold(LAGGING, 0, true);

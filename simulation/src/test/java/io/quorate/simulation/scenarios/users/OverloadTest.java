@@ -49,7 +49,7 @@ class OverloadTest {
     scenario.world.run(SECOND);
   }
 
-  /// Must run on the node's loop.
+  /// Starts a call and records its answer. Must run on the node's loop.
   private void call(String group, String method, MessageLite request) {
     new ServedCall(
             "etcdserverpb." + method,

@@ -69,7 +69,7 @@ class RightsTest extends AuthFixture {
     assertThat(ann.in("missing").puts("c")).isEqualTo(DENIED);
   }
 
-  /// CVE-2026-33343 and CVE-2026-44283.
+  /// Rights are checked for all parts of a transaction (etcd's CVE-2026-33343 and CVE-2026-44283).
   @Test
   void allPartsOfATransactionAreChecked() {
     var ann = owner("ann");
@@ -103,7 +103,7 @@ class RightsTest extends AuthFixture {
     assertThat(ann.puts("drop")).isEqualTo(ALLOWED);
   }
 
-  /// CVE-2023-32082.
+  /// A user may use or inspect a lease only with rights to all its keys (etcd's CVE-2023-32082).
   @Test
   void leaseServesThoseWhoHaveAllOfItsKeys() {
     var ann = owner("ann").in(OTHER).at(1);
@@ -134,7 +134,8 @@ class RightsTest extends AuthFixture {
     ann.does(LEASE + "LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(lease));
   }
 
-  /// GHSA-xg4h-6gfc-h4m8.
+  /// The right to one key does not allow a watch of all keys from that key on (etcd's
+  /// GHSA-xg4h-6gfc-h4m8).
   @Test
   void rightToOneKeyAllowsNoOpenEndedWatch() {
     var ann = user("ann");

@@ -107,7 +107,7 @@ class TenantTest extends AuthFixture {
     return logIn(name);
   }
 
-  /// The node's replica of a group takes no part, while the node stays connected.
+  /// Controls whether a node's replica takes part in its group. The node stays connected.
   private void withhold(int node, int place, boolean isWithheld) {
     var host = world.host(node);
     host.onLoop(() -> Scenario.nodeOf(host).groups().get(place).replica().withhold(isWithheld));

@@ -44,7 +44,7 @@ class PlanTest {
     return store.entry(List.of(change.command())).getFirst().failure();
   }
 
-  /// @param thirdDisk that of the third founder
+  /// @param thirdDisk the disk id of the third founding node
   private void found(Bytes thirdDisk) {
     var founders = new ArrayList<NodeEntry>();
     for (long node = 1; node <= 3; node++) {

@@ -120,7 +120,8 @@ class PolicyTest {
     assertThat(has("token")).isTrue();
   }
 
-  /// Replicas flush at different moments, and must decide alike.
+  /// Replicas flush at different moments, so a permission check must not depend on whether the keys
+  /// of a lease are flushed.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
   void keysOfALeaseCountWhereverTheyAre(int flushes) {

@@ -57,7 +57,8 @@ class ReadCheckTest {
     }
   }
 
-  /// Ten thousand long keys would not fit into the heap.
+  /// The check must not keep the keys that it scans, because ten thousand long keys would not fit
+  /// into the heap.
   @Test
   void scannedKeysAreNotKept() {
     var all = new SeenRange(Bytes.utf8("a"), Bytes.utf8("z"), mods.size(), 7);

@@ -283,7 +283,8 @@ class TransactionsTest {
     assertThat(get("a")).isEqualTo("new");
   }
 
-  /// Version 0.2.0 rejects the command, and has to reach the same state.
+  /// A notice must change no state, because version 0.2.0 rejects its command and has to reach the
+  /// same state.
   @Test
   void noticeChangesNoState() throws Exception {
     long digest = store.store.digest();

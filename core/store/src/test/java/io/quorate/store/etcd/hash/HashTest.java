@@ -164,7 +164,8 @@ class HashTest {
     assertThat(hashes).hasSizeGreaterThan(2).containsOnly(hash(0));
   }
 
-  /// Nodes of 0.8.0 compute this checksum in one pass.
+  /// Nodes of version 0.8.0 compute the checksum in one pass, and several passes must give the same
+  /// result.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void hashInSeveralWalksIsTheChecksumOfAllChanges(boolean endsWithALargeDelete) {

@@ -305,7 +305,8 @@ class TxnTest {
 
   @Test
   void failedTransactionIsUndone() throws Exception {
-    // The key exists before, so the check passes because of the gap in the duplicate check.
+    // The key `b` exists beforehand, and the check for duplicate keys does not notice that the
+    // delete covers it. So the transaction passes its checks, and fails only at its last put.
     var txn =
         txn()
             .addSuccess(op(putOf("c", "3")))

@@ -165,7 +165,8 @@ public final class DrawnRequests {
     return txn.build();
   }
 
-  /// Changes, drops, repeats and joins parts, so that most of the result is still valid.
+  /// Mutates a few parts of an encoded request, so that most of it stays valid: changes bytes,
+  /// flips bits, truncates it, or inserts another request.
   public static byte[] mutated(Random random, byte[] request, byte[] other) {
     var bytes = request.clone();
     for (int i = random.nextInt(4); i >= 0 && bytes.length > 0; i--) {

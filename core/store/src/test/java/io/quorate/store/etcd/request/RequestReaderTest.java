@@ -201,8 +201,8 @@ public class RequestReaderTest {
         .isThrownBy(() -> Request.Txn.read(nested(20_000)));
   }
 
-  /// Each level is encoded in two parts. With a copy per part, this would take 100 times the
-  /// request's size.
+  /// Each level of the nested transaction is encoded in two parts. A parser that copied each part
+  /// would need 100 times the request's size.
   @Test
   void requestIsReadWithoutCopies() throws Exception {
     var value = new byte[1 << 20];

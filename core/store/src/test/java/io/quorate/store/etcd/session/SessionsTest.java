@@ -87,7 +87,7 @@ class SessionsTest {
     StoreHarness.raiseLevel(FeatureLevel.REVISION_FLOOR.number()).forEach(this::apply);
   }
 
-  /// Replicas of 0.8.0 read only the lease of that command.
+  /// Replicas of version 0.8.0 read only the lease from the command that opens a session.
   @Test
   void saltAndTtlCountOnlyFromTheirFeatureLevel() throws MalformedException {
     assertThat(open(8, 42, 60)).isEqualTo(new Failed(Failure.LEASE_NOT_FOUND));
@@ -471,7 +471,8 @@ class SessionsTest {
     assertReplicasAreEqual();
   }
 
-  /// Nodes refuse these numbers, but a log of version 0.2.0 may contain them.
+  /// Nodes refuse sequence numbers near `Long.MAX_VALUE`, but a log of version 0.2.0 may contain
+  /// them.
   @ParameterizedTest
   @ValueSource(longs = {1, 7, 8, 9, 16, 100, 128})
   @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

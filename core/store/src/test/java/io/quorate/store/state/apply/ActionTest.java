@@ -45,7 +45,8 @@ class ActionTest {
         .containsExactly(7, 9, 13, 16, 17, 18, 23, 24, 27, 31, 33, 34, 35, 40, 41, 44, 45, 46, 47);
   }
 
-  /// Another direct subtype would escape the pause for backups without saying so.
+  /// A further direct subtype of `Action` would silently be exempt from the pause of writes during
+  /// a backup.
   @Test
   void everyActionHasAKind() {
     assertThat(Action.class.getPermittedSubclasses())

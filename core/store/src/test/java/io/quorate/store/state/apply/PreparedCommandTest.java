@@ -181,7 +181,7 @@ class PreparedCommandTest {
     assertThat(store.range("k", "l").failure()).isNull();
   }
 
-  /// A scan has to skip them all the same.
+  /// Deleted keys count as work, because a scan has to skip them until they are compacted.
   @Test
   void deletedKeysCountUntilCompacted() {
     store.fill("k", AT_ONCE);

@@ -69,7 +69,7 @@ class BulkImageTest {
     assertThat(installation.bufferedBytes()).isZero();
   }
 
-  /// A replica may need an image before its group has raised the level.
+  /// A replica may need an image before its group has raised the feature level.
   @ParameterizedTest
   @ValueSource(ints = {0, 3, 7, 11, 17})
   void storeWithALowLevelIsCopiedAndRisesAlike(int level) throws Exception {
@@ -161,7 +161,8 @@ class BulkImageTest {
     assertThat(has(store.imageForReplica(PIECE), BulkImage.ENGINE_FILE)).isFalse();
   }
 
-  /// A receiver with a full disk waits for just such an image.
+  /// A receiver with a full disk waits for an image without dead entries, because it takes less
+  /// space.
   @Test
   void filesWithManyDeadEntriesAreNotSent() {
     store.delete("k1", "k6");
@@ -279,7 +280,8 @@ class BulkImageTest {
     }
   }
 
-  /// The group shares its engine with others, so its remains must be found there.
+  /// The group shares its engine with other groups, so the remains of an unfinished installation
+  /// must be found in the shared engine.
   @ParameterizedTest
   @ValueSource(ints = {15, 16})
   void crashAtAnyWriteLeavesTheOldStateAndNoRemains(int level) throws Exception {

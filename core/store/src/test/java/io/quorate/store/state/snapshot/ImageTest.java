@@ -38,7 +38,7 @@ class ImageTest {
 
   private final StoreHarness store = newStore();
 
-  /// What the image holds.
+  /// The form in which an image holds the data.
   enum Form {
     CHANGES,
     ENTRIES,

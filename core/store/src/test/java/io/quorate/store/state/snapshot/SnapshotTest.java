@@ -235,7 +235,8 @@ class SnapshotTest {
     assertThat(restored.version()).isGreaterThan(policy.version());
   }
 
-  /// The other groups are not restored to the same moment.
+  /// A transaction across groups cannot be finished after a restore, because the other groups are
+  /// not restored to the same moment.
   @Test
   void restoredStoreHasNoUnfinishedTransactions() throws Exception {
     var writes = TxnRequest.newBuilder();

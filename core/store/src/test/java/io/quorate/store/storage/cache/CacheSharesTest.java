@@ -21,7 +21,7 @@ class CacheSharesTest {
     return cache;
   }
 
-  /// Loads the keys of a store, as often as the cache wants to.
+  /// Loads the given number of keys into the cache, as often as the cache asks for it.
   private static void load(LiveKeyCache cache, int keys) {
     while (cache.needsLoading()) {
       cache.onLoadStart();

@@ -23,10 +23,10 @@ public abstract class EngineSuite {
   private Engines engines;
   private Engine engine;
 
-  /// Creates an empty place for engines.
+  /// Creates an empty set of storage engines.
   protected abstract Engines place() throws Exception;
 
-  /// Drops all unflushed data, as a crash does, and returns the place.
+  /// Drops all unflushed data, as a crash does, and returns the engines to use afterwards.
   protected abstract Engines crash(Engines place, Engine running) throws Exception;
 
   @BeforeEach

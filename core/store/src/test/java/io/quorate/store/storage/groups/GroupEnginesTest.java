@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 class GroupEnginesTest extends EngineSuite {
   private final HeapEngines disk = new HeapEngines();
 
-  /// Another group has the same keys, before and after those of the tested one.
+  /// Returns the engines of the tested group. Two other groups share them, with the same keys, and
+  /// are stored before and after the tested group.
   @Override
   protected Engines place() {
     return place(new GroupEngines(disk));

@@ -48,7 +48,7 @@ class LivePositionsTest {
         public void close() {}
       };
 
-  /// Puts and deletes, three in each revision.
+  /// Fills the engine with random puts and deletes, three in each revision.
   ///
   /// @param bump the revision rises by this much half-way
   private void fill(long bump) {

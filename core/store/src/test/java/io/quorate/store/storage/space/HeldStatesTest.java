@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HeldStatesTest {
-  /// About the size of the store.
+  /// The size of the store's only value, and so roughly the size of the store.
   private static final int BYTES = 50_000;
 
   private final StoreHarness store = new StoreHarness();

@@ -33,7 +33,8 @@ class ReadCostTest {
   private static final StoreLimits LIMITS =
       new StoreLimits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, 128);
 
-  /// The steps for six spans of the largest size, in which each key has two entries.
+  /// A budget of engine steps: enough to scan six spans of the largest size, in which each key has
+  /// two entries.
   private static final int FEW_SPANS = 6 * 32 * 2;
 
   private static final class Counted extends ReadCounter {

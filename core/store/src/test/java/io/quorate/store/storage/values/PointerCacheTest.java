@@ -13,7 +13,7 @@ class PointerCacheTest {
   private final PointerCache cache = new PointerCache(LIMIT);
   private final PointerCache.Part part = cache.of(1);
 
-  /// As if each revision had ten changes.
+  /// Returns the engine's key for the change with this number, as if each revision had ten changes.
   private static Bytes key(int number) {
     return Layout.revision(number / 10, number % 10);
   }

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 class PointerTest {
-  /// Without the mark, its encoding ends with the same byte as the mark.
+  /// A pointer whose encoding without the creation mark ends with the same byte as that mark.
   private static final Pointer POINTER = new Pointer(2, 3, 1 << 14);
 
   private static final Bytes RELEASED = Bytes.of(HexFormat.of().parseHex("000203808001"));

@@ -32,7 +32,7 @@ class ValueLogTest {
   private static final int VALUE = 100;
   private static final int RECORD = Records.HEAD + VALUE;
 
-  /// An append needs four values, and a file ends after twenty.
+  /// Small sizes: an append to a value file needs four values, and a file ends after twenty.
   private static final ValueLog.Sizes SIZES = new ValueLog.Sizes(VALUE, 4 * VALUE, 20 * RECORD);
 
   private static final class Crash extends RuntimeException {
@@ -207,7 +207,8 @@ class ValueLogTest {
         .hasMessageContaining("1.values");
   }
 
-  /// The groups take turns, as on the storage thread. One step of each would exceed the grant.
+  /// The groups take turns, as on the storage thread. One copying step of each group would together
+  /// exceed the disk space that is granted for copies.
   @Test
   void manyGroupsOnAFullDiskCopyOneFileAtATime() {
     int groups = 60;
@@ -456,7 +457,7 @@ class ValueLogTest {
         tidy();
         hasCrashed = false;
       } catch (Crash e) {
-        // The next life follows.
+        // The store is opened again below, as after a restart.
       }
       writesUntilCrash = Integer.MAX_VALUE;
       place = isShared ? new GroupEngines(disk).of(1) : disk;
@@ -491,7 +492,7 @@ class ValueLogTest {
         groups.of(1).delete("1");
         hasCrashed = false;
       } catch (Crash e) {
-        // The next life follows.
+        // The store is opened again below, as after a restart.
       }
       writesUntilCrash = Integer.MAX_VALUE;
       groups = new GroupEngines(disk);
