@@ -177,9 +177,9 @@ public final class Group<R> {
     fitnessListeners.add(action);
   }
 
-  /// Whether the replica refuses calls until its node has reached the quorum of `default`; see
-  /// [Fitness#AWAITS_DEFAULT]. The replica still votes, follows and leads meanwhile, so that the
-  /// group's other nodes can serve.
+  /// Whether the replica refuses calls that need the leader until its node has reached the quorum
+  /// of `default`; see [Fitness#AWAITS_DEFAULT]. The replica still votes, follows and leads
+  /// meanwhile, so that the group's other nodes can serve.
   public boolean awaitsDefault() {
     return awaitsDefault;
   }
@@ -540,7 +540,7 @@ public final class Group<R> {
 
   // The methods below handle messages from other nodes.
 
-  /// Decodes and handles a message from another member of the group.
+  /// Decodes and handles a message from another node's replica of the group.
   ///
   /// @throws MalformedException if the bytes are not a message, in which case the call has no
   ///   effect

@@ -277,8 +277,8 @@ public final class Replica<R> {
     return parts.isFollowing;
   }
 
-  /// Handles the leader's report of the group's size, which it sends to a replica that has stopped
-  /// following the log.
+  /// Handles the group size that the leader has reported while this replica has stopped following
+  /// the log.
   public void onGroupSize(ReplicaId leader, long bytes) {
     parts.catchUp.onGroupSize(leader, bytes);
   }

@@ -16,8 +16,8 @@ import java.util.Map;
 /// a sixteenth of the limit free for those that are small on a higher level. Many connections then
 /// cannot crowd out another address, nor many addresses another user, nor many users another group.
 public final class AccountTree {
-  /// The group name under which calls from unknown callers are accounted. No real group can have
-  /// this name.
+  /// The group name under which a call is accounted if its caller is not known or its group does
+  /// not exist. No real group can have this name.
   public static final String STRANGERS = "(strangers)";
 
   /// The minimum interval between two checks of the streams that wait for memory. There may be many

@@ -224,8 +224,8 @@ final class RaftElection {
     return raft.self.timing().electionNanos() / 20 * (14 + 3 * place);
   }
 
-  // The methods below implement the actual election, which follows a successful pre-vote (thesis
-  // 3.4).
+  // The methods below implement the actual election, which follows a successful pre-vote or a
+  // leadership transfer (thesis 3.4).
 
   /// Makes this member a candidate: it starts a new term and votes for itself, in one journal
   /// record. The vote counts only when the member's answer to itself arrives, after the record is

@@ -19,9 +19,9 @@ final class AnswerSize {
   /// this interval.
   private static final long NANOS_PER_PIECE = 10_000_000;
 
-  /// The minimum size of a piece of a state image when the round trip to the sending replica is
-  /// short. The bytes that may be in flight are then split over several concurrent requests only if
-  /// each request gets at least this many.
+  /// The size that each piece of a state image must still have if the bytes that may be in flight
+  /// from a nearby replica are split over several concurrent requests. If the pieces would be
+  /// smaller, these bytes are not split.
   private static final int NEAR_PIECE_BYTES = 1 << 20;
 
   /// A request in flight: the time at which it was sent, and the total number of bytes that had

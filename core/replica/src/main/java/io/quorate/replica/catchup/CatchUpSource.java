@@ -59,8 +59,8 @@ public final class CatchUpSource implements ImageLimits.Sender {
     /// pieces.
     long asked = -1;
 
-    /// The number of the last piece that the receiving replica has requested, and the maximum size
-    /// of new pieces.
+    /// The number of the last piece that the receiving replica has requested, and the size that it
+    /// has requested for new pieces.
     long allowed = -1;
 
     int maxBytes;

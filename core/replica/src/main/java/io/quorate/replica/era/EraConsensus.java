@@ -137,7 +137,8 @@ public final class EraConsensus {
     }
   }
 
-  /// Restores the consensus machine from the journal after a restart.
+  /// Creates the consensus machine from the decided position and the journaled records, as after a
+  /// restart.
   ///
   /// @param decided the last entry that is decided and held here
   /// @param records the machine's journal records since its last checkpoint

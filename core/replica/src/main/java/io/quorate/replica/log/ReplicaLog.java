@@ -58,7 +58,7 @@ public final class ReplicaLog {
   /// this node and is not deleted.
   private boolean isHeld;
 
-  /// Creates the replica's log from what a start has found in the journal.
+  /// Creates the replica's log from its journal history, which is empty for a new replica.
   ///
   /// @param flushBytes the state machine is flushed after this many journaled bytes, which bounds
   ///   how much a start replays

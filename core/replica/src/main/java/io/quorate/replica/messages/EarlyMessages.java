@@ -25,7 +25,7 @@ public final class EarlyMessages {
   }
 
   public void add(ReplicaId from, ReplicaMessage.OfMachine message) {
-    // The message is copied into an array of its own size, so that a small message does not keep a
+    // The message is kept in an array of exactly its size, so that a small message does not keep a
     // large network frame in memory.
     var compact = new ReplicaMessage.OfMachine(message.era(), message.message().compact());
     messages.addLast(new EarlyMessage(from, compact));
