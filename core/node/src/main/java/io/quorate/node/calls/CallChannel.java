@@ -25,7 +25,7 @@ final class CallChannel {
   static final int PIECE_BYTES = 64 << 10;
 
   /// The maximum total size of the unacknowledged pieces of a connection. Consensus messages share
-  /// the link, and never wait behind more call data than this.
+  /// the link, and wait behind no more than this much of the connection's data.
   static final int WINDOW_BYTES = 1 << 20;
 
   /// The size that is counted for a piece or a queued message, in addition to its bytes.

@@ -95,7 +95,8 @@ public final class PeerCalls {
   }
 
   /// Returns the newest connection from a calling node. If the segment belongs to a newer
-  /// connection than the known one, that connection is opened first.
+  /// connection than the known one, and is meant for this incarnation of the node, that connection
+  /// is opened first.
   private @Nullable CallChannel accept(long from, Segment segment) {
     var id = segment.connection();
     var last = incoming.get(from);

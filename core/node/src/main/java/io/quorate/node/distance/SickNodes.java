@@ -42,7 +42,8 @@ public final class SickNodes {
   }
 
   /// How long a node must lag, or lack a link, before it counts as sick, in election timeouts. Each
-  /// timeout counts as at least a second.
+  /// timeout counts as at least a second. A missing link counts at once if a third node has
+  /// confirmed that it is cut.
   private static final int SLOW_TIMEOUTS = 5;
 
   private static final int MISSING_TIMEOUTS = 3;
@@ -199,8 +200,8 @@ public final class SickNodes {
     return own().cause != null;
   }
 
-  /// Whether this node is half connected, which means that it lacks a link to a node that other
-  /// nodes reach.
+  /// Whether this node is half connected: it lacks a link to a node that other nodes reach, and
+  /// either that has lasted for a while or a third node has confirmed the cut.
   public boolean isHalfConnected() {
     return isHalfConnected;
   }

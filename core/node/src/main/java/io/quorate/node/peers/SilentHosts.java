@@ -32,7 +32,7 @@ public final class SilentHosts {
   private static final long KERNEL_TICK_NANOS = 10_000_000;
 
   /// How long a false alarm about a host is remembered. Each remembered false alarm doubles the
-  /// time that this node waits before it calls that host silent.
+  /// time that this node waits before it calls that host silent, up to about an election timeout.
   private static final long CAUTION_NANOS = 600_000_000_000L;
 
   private static final long NEVER = Long.MAX_VALUE;

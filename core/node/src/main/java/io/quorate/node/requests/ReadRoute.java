@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///   is unknown or farther away than that quorum.
 final class ReadRoute implements Barriers.Route {
   /// How long this node stops polling the voters after a request for a read index has timed out. It
-  /// relies on the leader meanwhile, because the leader may reach a quorum that this node does not
-  /// reach.
+  /// pauses because the leader may reach a quorum that this node does not reach.
   private static final long PAUSE_NANOS = 5_000_000_000L;
 
   /// The maximum number of unfinished polls of the voters. Beyond it, the oldest polls are dropped,

@@ -28,8 +28,9 @@ public record ClusterPlan(
   /// The number of the group that holds the directory.
   public static final int DEFAULT_GROUP = 1;
 
-  /// The minimum number of voters of the group `default`. A drained node keeps its vote in
-  /// `default` if fewer voters would remain without it.
+  /// The number of voters that draining must leave in the group `default`, unless that group asks
+  /// for fewer replicas. A drained node keeps its vote in `default` if fewer voters would remain
+  /// without it.
   public static final int MIN_DEFAULT_VOTERS = 3;
 
   /// A group number that no real group has. In the encoding, it introduces the topology, which
@@ -160,9 +161,9 @@ public record ClusterPlan(
     return voters.isEmpty() ? Placement.of(confirmed).voters() : voters;
   }
 
-  /// Returns a plan that lists the voters of exactly those groups that ask for their own number of
-  /// replicas. A newly listed group begins with its present voters, so no replica moves before the
-  /// placer has chosen the group's nodes.
+  /// Returns a plan that, if placement is in use, lists the voters of `default` and of exactly
+  /// those other groups that ask for their own number of replicas. A newly listed group begins with
+  /// its present voters, so no replica moves before the placer has chosen the group's nodes.
   public ClusterPlan placing(GroupDirectory directory) {
     if (!hasBegun()
         || !(topology.isInUse() || directory.asksForPlacement() || !topology.drained().isEmpty())) {

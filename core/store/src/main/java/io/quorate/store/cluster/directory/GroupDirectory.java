@@ -133,8 +133,8 @@ public record GroupDirectory(
     return new GroupDirectory(lastNumber, groups, all, restores);
   }
 
-  /// Returns the directory for a new cluster that has only the given groups. The groups that remain
-  /// keep their limits.
+  /// Returns the directory for a new cluster that has only `default` and the given groups. The
+  /// groups that remain keep their limits.
   public GroupDirectory withEntries(List<GroupEntry> entries) {
     return withEntries(entries, Restores.NONE);
   }

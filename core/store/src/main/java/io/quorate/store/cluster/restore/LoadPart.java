@@ -29,7 +29,8 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
   /// The highest revision with which a store may begin: half of all possible ones.
   public static final long MAX_REVISION = Long.MAX_VALUE / 2;
 
-  /// A lease that a restored group begins with.
+  /// A lease that a restored group begins with, or that a group takes over from the etcd that it
+  /// follows.
   ///
   /// @param ttlSeconds 0 removes a lease that an earlier item has added
   public record Lease(long id, long ttlSeconds) {

@@ -32,10 +32,12 @@ final class KeyLocks {
 
   private final TreeMap<Bytes, TransactionId> written = new TreeMap<>();
 
-  /// The transactions that have read each single key. No other transaction may write these keys.
+  /// The transactions that have read or reserved each single key. No other transaction may write
+  /// these keys.
   private final TreeMap<Bytes, TreeSet<TransactionId>> read = new TreeMap<>();
 
-  /// The ranges that each transaction has read. No other transaction may write to these ranges.
+  /// The ranges that each transaction has read or reserved. No other transaction may write to these
+  /// ranges.
   private final Map<TransactionId, KeySet> readRanges = new TreeMap<>();
 
   private final Map<TransactionId, KeySet> reserved = new TreeMap<>();

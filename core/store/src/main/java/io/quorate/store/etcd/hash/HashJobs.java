@@ -79,7 +79,7 @@ public final class HashJobs {
     }
 
     /// Runs the next step of hashing `part` on a worker. If another worker is idle afterwards, it
-    /// takes over half of the remaining revisions.
+    /// takes over half of the remaining revisions, unless the part has a size limit.
     ///
     /// @param begun the walk over the part; null before its first step
     private void step(Piece part, @Nullable HashWalk begun, Worker worker) {

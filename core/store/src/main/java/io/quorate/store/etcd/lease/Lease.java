@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored record of a lease.
 ///
-/// @param start the count of ticks at the lease's grant or last renewal: see [LeaseTime]. It is
-///   stored only if it is not 0
+/// @param start for a lease with a long TTL, the count of ticks at its grant or last renewal: see
+///   [LeaseTime]. It is 0 for any other lease, and is stored only if it is not 0
 public record Lease(long ttlSeconds, long start) {
   private static final Codec<Lease> CODEC =
       Codec.of(

@@ -120,7 +120,8 @@ public final class Leases {
     return null;
   }
 
-  /// Adds or deletes a lease while a snapshot is loaded. A store has no observer during the load.
+  /// Adds or deletes a lease that comes from a snapshot, or from the etcd that the group follows. A
+  /// store has no observer while it is loaded.
   ///
   /// @param ttlSeconds 0 deletes the lease
   public void load(long id, long ttlSeconds) {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <T> its result
 public interface Query<T> {
-  /// Returns all keys that the query reads together with their values. Returns null if the query
-  /// scans ranges, or reads too much to run on the node loop.
+  /// Returns all keys whose versions and values the query reads. Returns null if the query scans
+  /// ranges, or reads too much to run on the node loop.
   @Nullable List<Bytes> keys();
 
   /// Computes the result of the query from a state. The method must have no side effects, because

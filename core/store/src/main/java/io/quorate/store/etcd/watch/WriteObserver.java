@@ -21,8 +21,9 @@ public interface WriteObserver {
   /// compaction discards: see [HeldHistory].
   default void beforeCompaction(long revision) {}
 
-  /// Called when an image was installed. The state is now a later one, and the writes in between
-  /// were not reported.
+  /// Called when the state has become a later one, and the writes in between were not reported.
+  /// That happens when an image is installed, when a migration from etcd opens the group, and when
+  /// the revisions of a restored store jump to their floor.
   void onReplace();
 
   /// An observer that notifies this one, then the next.
