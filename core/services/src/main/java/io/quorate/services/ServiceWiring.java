@@ -461,7 +461,8 @@ public final class ServiceWiring {
   }
 
   /// Adds the warnings of the process to the node's status. The caller supplies them, because the
-  /// node has no access to files and certificates. This is called before the first client connects.
+  /// node knows nothing about files and certificates. This is called before the first client
+  /// connects.
   public void warnOf(Supplier<List<String>> ofProcess) {
     warnings = ofProcess;
   }

@@ -166,8 +166,8 @@ public final class Authorizer {
 
   /// Identifies the caller, and moves the call's memory charge to that caller's account.
   ///
-  /// @return whether the caller has all rights, which is so for `root` and while authentication is
-  ///   off
+  /// @return whether the caller has all rights, which is so for a user with the role `root`, and
+  ///   while authentication is off
   boolean identify(CheckedCaller caller, Rpc.Metadata metadata) {
     boolean hasUsers = minVersions.policy().isEnabled();
     var user = hasUsers ? caller.claimedUser() : null;

@@ -26,9 +26,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Raises each group's minimum policy version, below which the group applies no command, to the
-/// current version of the policy of users and roles. It also reports whether this node's copy of
-/// the policy is older than one of these minimum versions.
+/// Raises each group's minimum policy version to the current version of the policy of users and
+/// roles. A group refuses a client's command that was authorized under a version below its minimum.
+/// This class also reports whether this node's copy of the policy is older than one of these
+/// minimum versions.
 public final class MinPolicyVersions {
   private static final long RETRY_NANOS = 1_000_000_000;
 

@@ -203,7 +203,7 @@ public final class Tree implements Subject.Digested {
     return done(new ZnodeWrites(writes, command, rules, observer).applyAll());
   }
 
-  /// Deletes the expired containers and TTL znodes that the leader has listed, but only those whose
+  /// Deletes the containers and TTL znodes that the leader has listed as due, but only those whose
   /// stat keys have not changed since the leader read them.
   private Outcome sweep(TreeCommand.Sweep sweep) {
     for (var due : sweep.znodes()) {

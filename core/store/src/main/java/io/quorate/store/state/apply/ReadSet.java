@@ -57,7 +57,7 @@ public final class ReadSet implements Action.Reads {
     this.observer = observer;
   }
 
-  /// Returns a read set that fetches the values of the given keys.
+  /// Returns a read set that fetches those values of the given keys that are not in memory.
   public static ReadSet values(LayeredKeys inMemory, List<Bytes> keys) {
     var readSet = new ReadSet(inMemory, null);
     keys.forEach(key -> readSet.fetch(key, true));

@@ -187,8 +187,8 @@ public final class SnapshotReader {
 
   /// Returns the revisions with which a restored store begins. Without `--bump-revision`, the
   /// revision at which the store continues is not known yet, so the store gets an open revision
-  /// gap. A command in the group's log later ends that gap at the revision floor, which is derived
-  /// from the clock.
+  /// gap. A command in the group's log later ends that gap at the revision floor, which is normally
+  /// derived from the clock.
   public static Meta.Revisions revisionsOfNewCluster(
       Meta.Revisions found, OptionalLong bump, boolean isLogOfMachine) {
     return bump.isEmpty()

@@ -23,7 +23,7 @@ import java.util.List;
 public final class StoreImport {
   private static final long BATCH_BYTES = 1 << 20;
 
-  /// Receives the leases and the changes of keys that are imported.
+  /// Receives the leases and the changes of keys, during an import or an export.
   public interface Sink {
     Sink NONE =
         new Sink() {
@@ -40,7 +40,7 @@ public final class StoreImport {
     void change(Version version, Bytes key, Bytes value);
   }
 
-  /// The users and roles that are imported from etcd.
+  /// The users and roles of a snapshot, for an import or an export.
   ///
   /// @param isEnabled whether authentication is on
   /// @param revision etcd's count of the changes to users and roles

@@ -79,8 +79,9 @@ public final class RemovalPacer {
     }
   }
 
-  /// Counts the tombstones in a batch that a step of the removal has written. If the disk has no
-  /// room and the tombstones have used up their grant, the removal pauses and the rewrite begins.
+  /// Handles a batch that a step of the removal has written. If the disk is short of room, the
+  /// batch's tombstones are counted. Once the tombstones have used up their grant of space, the
+  /// removal pauses and the rewrite begins.
   public void onWritten(Batch batch) {
     if (disk.hasRoom()) {
       disk.charge(Purpose.MARKERS, 0);

@@ -89,9 +89,10 @@ public final class StoreSpace {
     return sizes.isCounted() && hasChanged && dead > counted + slackBytes ? dead : 0;
   }
 
-  /// Returns the size of the versions that were purged since space was last reclaimed, or 0 unless
-  /// that size exceeds a sixteenth of the store plus `slackBytes`. On a disk that is short of room,
-  /// that much purged data is worth rewriting the store's files.
+  /// Returns the size, as counted for the quota, of the versions that were purged since space was
+  /// last reclaimed. The result is 0 unless that size exceeds a sixteenth of the store plus
+  /// `slackBytes`. On a disk that is short of room, that much purged data is worth rewriting the
+  /// store's files.
   public long purgedBytes(long slackBytes) {
     var sizes = account.sizes();
     long purged = sizes.purged() - purgedAtReclaim;

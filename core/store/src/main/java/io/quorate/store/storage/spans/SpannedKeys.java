@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads keys from a snapshot of the engine, and skips the spans that need no scan.
 public final class SpannedKeys extends EngineKeys {
-  /// The number of spans that a read may scan without taking measures to speed up later reads.
+  /// About how many spans a read may scan before it takes measures to speed up later reads.
   /// Scanning so few spans is cheaper than remembering their count of keys or tightening their
   /// revision bounds.
   private static final int FEW_SPANS = 3;
@@ -60,7 +60,8 @@ public final class SpannedKeys extends EngineKeys {
   private final Spans spans;
 
   /// The number of spans that the current count of keys had to scan, because they had changed and
-  /// their summaries did not apply.
+  /// their summaries did not apply. A span with an unknown summary counts as more than [#FEW_SPANS]
+  /// spans.
   private int changedSpans;
 
   /// The last revision up to which the summaries of spans are trusted. A span that has changed

@@ -9,7 +9,8 @@ public sealed interface Operation {
   /// The expected version that matches every version of a znode.
   int ANY_VERSION = -1;
 
-  /// An operation that changes the tree, and so becomes part of a command in the log.
+  /// An operation that becomes part of a command in the log, because it may change the tree or is a
+  /// part of a multi that may.
   sealed interface Write extends Operation {
     /// Whether this write fails while the group has no space.
     default boolean needsSpace() {
