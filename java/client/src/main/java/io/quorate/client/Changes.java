@@ -19,7 +19,7 @@ public record Changes(List<Node> nodes, List<Group> groups, int groupCount) {
 
   /// How far a node has come in joining or leaving the cluster.
   public enum Stage {
-    /// The node is a full member, and has its role in all groups.
+    /// The node has its role in all groups. That role may be the role of a learner.
     MEMBER,
     /// The member was added, but no node has joined under its identity yet.
     ADDED,

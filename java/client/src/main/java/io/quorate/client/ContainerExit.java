@@ -34,8 +34,9 @@ final class ContainerExit {
 
   private ContainerExit() {}
 
-  /// Waits until no thread of the program is working any more. Returns true if the JVM runs in a
-  /// container, and the work has stopped while the program still holds locks.
+  /// In a container, waits for a limited time until no thread of the program is working any more.
+  /// Returns true if the JVM runs in a container, and the work has stopped while the program still
+  /// holds locks.
   static boolean awaitLastJob(BooleanSupplier hasLocks) {
     long end = System.nanoTime() + PATIENCE;
     boolean wasQuiet = false;

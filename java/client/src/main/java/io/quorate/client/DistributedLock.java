@@ -64,8 +64,8 @@ public final class DistributedLock implements Lock {
     return acquirer.acquire(ProcessName.THIS, listener, Loop.FOREVER).orElseThrow();
   }
 
-  /// Waits for the lock for a limited time. Returns nothing if other clients hold the lock for
-  /// longer.
+  /// Waits for the lock for a limited time. Returns nothing if other holders, in this or another
+  /// program, keep the lock for longer.
   public Optional<HeldLock> tryAcquire(Duration limit) throws InterruptedException {
     return acquirer.acquire(ProcessName.THIS, listener, Shell.nanos(limit));
   }

@@ -7,7 +7,8 @@ package io.quorate.client;
 public record KeyRange(ByteSequence key, ByteSequence end) {
   private static final ByteSequence ZERO = ByteSequence.of(new byte[1]);
 
-  /// The empty range. In etcd's encoding, a range is empty if its start and its end are equal.
+  /// The empty range. In etcd's encoding, a range is empty if its start and its end are equal,
+  /// unless the end is a single zero byte, which means "no end".
   private static final KeyRange NONE =
       new KeyRange(ByteSequence.of(new byte[2]), ByteSequence.of(new byte[2]));
 

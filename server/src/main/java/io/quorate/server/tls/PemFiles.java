@@ -73,7 +73,8 @@ public final class PemFiles {
     create(file, text.getBytes(US_ASCII), attributes);
   }
 
-  /// Writes a new file durably. If the write fails, the file is deleted again.
+  /// Writes a new file, and forces its content to the disk. If the write fails, the file is deleted
+  /// again.
   static void create(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
     var channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes);
     try (channel) {

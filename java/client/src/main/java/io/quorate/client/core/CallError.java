@@ -37,7 +37,7 @@ public record CallError(
   /// are refusals, although they have the code `UNKNOWN`.
   private static final List<String> REFUSALS_OF_ETCD = List.of("auth: ", "bcrypt: ");
 
-  /// Classifies a failure for which the node has sent no error name.
+  /// Classifies a failure that has no error name, such as one that has arisen in the client itself.
   public static CallError of(Status status) {
     return of(status, null);
   }
@@ -66,7 +66,8 @@ public record CallError(
     };
   }
 
-  /// Returns an error for a request that had no effect and must not be retried.
+  /// Returns an error for a request that had no effect. The error is final, so the client does not
+  /// retry the call.
   public static CallError refused(Status code, String text) {
     return of(code.withDescription(text), null, Consequence.REFUSED);
   }

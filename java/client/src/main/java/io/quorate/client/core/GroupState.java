@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The client's state for one group, shared by all its views.
 public final class GroupState {
-  /// A cheap read request, which is sent only to get the header of its response.
+  /// A cheap read request. Only the header of its response matters.
   static final RangeRequest PROBE =
       RangeRequest.newBuilder()
           .setKey(ByteString.copyFromUtf8("quorate/probe"))
@@ -49,7 +49,7 @@ public final class GroupState {
   private int number = -1;
 
   /// The latest era of the group that a response header has shown. Eras count the changes of
-  /// members and protocols, from 0.
+  /// members, protocol or options, from 0.
   private long era;
 
   private long applyDelay;

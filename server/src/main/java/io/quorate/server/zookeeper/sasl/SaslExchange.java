@@ -29,7 +29,7 @@ public final class SaslExchange {
   /// two or three.
   private static final int MAX_STEPS = 4;
 
-  /// Advice for each Kerberos error, keyed by a part of the JDK's error message, because the JDK
+  /// Advice for some Kerberos errors, keyed by a part of the JDK's error message, because the JDK
   /// offers nothing else to tell the errors apart.
   private static final Map<String, String> ADVICE =
       Map.of(

@@ -45,7 +45,8 @@ final class Stops {
     return CallError.refused(Status.FAILED_PRECONDITION, why);
   }
 
-  /// Returns the error for an exception from the machine's code.
+  /// Returns the error for an exception on the copy's thread, which comes from the machine's code
+  /// or from the copy's temporary files.
   ///
   /// @param step what the user's code was to do, such as "apply command 7"
   static CallError threw(String step, Throwable cause) {

@@ -8,7 +8,8 @@ import java.util.Optional;
 /// A lock, election or semaphore.
 public interface Acquirable {
 
-  /// The value and the lease of the key that a client puts when it tries to acquire a lock.
+  /// The value and the lease of a key that a client puts to acquire a lock, a permit or a
+  /// leadership, or to register itself.
   ///
   /// @param value the key's value, for other clients to read
   /// @param leaseSeconds time after which the key is deleted if the program has died or is cut off
