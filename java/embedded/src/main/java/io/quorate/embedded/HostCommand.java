@@ -74,8 +74,8 @@ final class HostCommand {
     return builder;
   }
 
-  /// Finds an installed Java 25 by running the launcher's script `find-jdk`, which also knows how
-  /// Java is installed on this system.
+  /// Finds an installed Java 25 by running the launcher's script `find-jdk`. If there is none, the
+  /// script names the command that installs it on this system.
   static Path findJava() throws IOException {
     String script;
     try (var in = requireNonNull(HostCommand.class.getResourceAsStream("find-jdk"))) {

@@ -162,7 +162,7 @@ public final class Main {
     }
   }
 
-  /// Lets eight clients make random payments as fast as they can, while one node is stopped.
+  /// Lets eight clients make random payments as fast as they can, and stops one node meanwhile.
   private void payAtRandom(EmbeddedCluster cluster) throws InterruptedException {
     var accounts = new ArrayList<Account>();
     for (int i = 0; i < 30; i++) {

@@ -200,7 +200,8 @@ public final class ArchiveReplay implements Closeable {
     return group;
   }
 
-  /// Opens an empty store for a group that was created after the base backup.
+  /// Opens an empty store for a group whose log begins after the base backup. The group was either
+  /// created later, or was still being restored at the time of the base.
   private void begin(GroupEntry entry) {
     if (selection.has(entry.number(), entry.name())) {
       var store = workspace.stores().open(entry.number(), EMPTY, DiskRoom.UNLIMITED);

@@ -119,8 +119,8 @@ final class GroupReader {
         this::onFailure);
   }
 
-  /// How long the next call waits for entries. The group `default` always gets the shortest wait,
-  /// even while it is idle, so that its answers cause a restore point every second.
+  /// How long the next call waits for entries. The group `default` never sleeps, and always gets
+  /// the shortest wait, so that its answers cause a restore point every second.
   private long waitMillis() {
     return group == ClusterPlan.DEFAULT_GROUP
         ? MIN_WAIT_MILLIS

@@ -88,8 +88,9 @@ public final class Members implements AutoCloseable {
     return atOne(member -> member.call(method, request));
   }
 
-  /// Runs a piece of work entirely at one member. If it fails there, the whole work is repeated at
-  /// the next member.
+  /// Runs a piece of work entirely at one member. If it fails there with a transient error or a
+  /// refused login or permission, the whole work is repeated at the next member. Any other failure
+  /// is thrown at once.
   public <T> T atOne(Function<MemberClient, T> work) {
     var name = side.isEtcd ? "etcd" : "Quorate";
     for (long start = clock.nanos(); ; clock.sleep(PAUSE)) {
