@@ -39,8 +39,9 @@ sealed interface Message {
 
   // The messages below go from the serving node to the forwarding node.
 
-  /// Says that the called node lacks a replica of the group, and has done nothing. Only this answer
-  /// allows another attempt.
+  /// Says that the called node lacks a replica of the group, and has done nothing. The forwarding
+  /// node then tries another node, as it also does if the first answer is an [End] with `NO_LEADER`
+  /// or `OUT_OF_SERVICE`.
   record NoReplica() implements Message {}
 
   /// Allows the forwarding node to send one more request of a stream.

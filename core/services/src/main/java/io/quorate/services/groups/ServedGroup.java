@@ -176,7 +176,8 @@ public final class ServedGroup {
     return store;
   }
 
-  /// Returns the registry of the group's open streams, which ends them when no leader is known.
+  /// Returns the registry of the group's open streams. It ends those that require a leader when no
+  /// leader has been known for some time.
   public LeaderlessStreams leaderless() {
     return leaderless;
   }

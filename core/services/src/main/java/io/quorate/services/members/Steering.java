@@ -54,8 +54,7 @@ final class Steering {
 
   private static final int MAX_CONFIRMED_AT_ONCE = 256;
 
-  /// A stop-sign or a no-op that this node has proposed, with the term and the time of the
-  /// proposal.
+  /// A stop-sign that this node has proposed, with the term and the time of the proposal.
   private record Proposal(long term, long at) {}
 
   /// A member's request to join its group again with an empty replica. The request is outdated
@@ -71,8 +70,9 @@ final class Steering {
   /// timeout.
   private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
 
-  /// The groups whose members this node is changing, by number, with the time at which each change
-  /// began. A group stays in the map until it has reached its plan.
+  /// The groups that this node is moving toward their plan, by number, with the time at which each
+  /// got its turn. A group stays in the map until it has reached its plan, its change is blocked,
+  /// or this node no longer leads it.
   private final Map<Integer, Long> moving = new TreeMap<>();
 
   /// The pending request of a member to join again with an empty replica, by the number of the
@@ -98,7 +98,7 @@ final class Steering {
     this.nextLook = ofDefault.tasks().timer(this::steer);
   }
 
-  /// Schedules a check of the groups soon, because the plan or a leader has changed.
+  /// Schedules a check of the groups soon, for example because the plan or a leader has changed.
   void onChange() {
     if (store.plan().hasBegun()) {
       planIn(MIN_INTERVAL_NANOS);

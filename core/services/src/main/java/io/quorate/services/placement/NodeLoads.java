@@ -21,7 +21,7 @@ public final class NodeLoads {
   /// The nodes that may get a replica.
   private final NavigableSet<Long> eligible;
 
-  /// Counts the planned voters on each node.
+  /// Counts the planned voters on each node, except those of the group `default`.
   ///
   /// @param isUp whether a node answers
   public NodeLoads(ClusterPlan plan, LongPredicate isUp) {

@@ -353,7 +353,7 @@ public final class Placer {
   }
 
   /// Adds the voters of a group to the planned loads and disk sizes of their nodes, or removes
-  /// them.
+  /// them. The voters of `default` do not count in the loads.
   ///
   /// @param sign 1 to add, and -1 to remove
   private void count(int group, Set<Long> voters, int sign) {

@@ -224,7 +224,7 @@ final class QueueService {
     private void onPlace(QueueReader.Place place, boolean isLocal) {
       var before = place.before();
       if (!place.exists() && isLocal) {
-        read(false); // read again through the leader, because this node may not have the key yet
+        read(false); // read again after a read barrier, because this node may not have the key yet
       } else if (!place.exists() || before == null || isLate) {
         answer(place.header(), place.exists() ? created : 0, place.exists() && before == null);
       } else if (!isAnswered) {

@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Passes each call to the group that its metadata name. For a tenant's user, `default` means the
-/// tenant's own group.
+/// Passes each call of a routed method to the group that its metadata name. For a user with a home
+/// group, such as a tenant's user, `default` means that group. The group `default` serves all other
+/// methods.
 public final class GroupRouting {
   private final Node<Outcome> node;
   private final GroupRegistry groups;
@@ -31,7 +32,8 @@ public final class GroupRouting {
     this.groups = groups;
   }
 
-  /// Returns methods that pass each call on to the services of the group that the call names.
+  /// Returns methods that pass a call on to the services of the group that the call names if the
+  /// method's scope is routed, and otherwise to those of `default`.
   ///
   /// @param ofDefault the methods of the group `default`
   public static RpcMethods of(

@@ -54,7 +54,8 @@ public final class SpaceReport {
     tasks.every(INTERVAL_NANOS, () -> true, this::logChanges);
   }
 
-  /// Returns a warning for each present wait for disk space or for an image.
+  /// Returns the warnings about the present waits for disk space or for an image. If many replicas
+  /// wait, only the first ones are described, and the others are counted.
   public List<String> warnings() {
     var lines = new ArrayList<String>();
     var disks = node.diskStates();

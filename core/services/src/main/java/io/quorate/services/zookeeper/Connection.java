@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// writes' command. Only one command is in flight, because two commands could be in different
 /// batches, and batches can be reordered.
 final class Connection implements StreamRpc.Requests, Watches.Client {
-  /// The fixed number of bytes that each write counts toward the quota, in addition to its own
-  /// size.
+  /// The fixed number of bytes that a write which needs space counts toward the quota, in addition
+  /// to its own size.
   private static final int WRITE_COST = 256;
 
   /// The divisor that limits the size of a reply. A reply may have only the maximum size of a
