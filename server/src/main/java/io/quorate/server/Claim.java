@@ -31,7 +31,8 @@ public final class Claim implements AutoCloseable {
     this.directory = directory;
   }
 
-  /// Locks the node's data directory, and checks that its addresses are free.
+  /// Locks the node's data directory, and checks that its client, HTTP, metrics and peer addresses
+  /// are free.
   ///
   /// @throws IOException if an address is not available; the message names it
   /// @throws DiskException if another process uses the data directory, or it is not usable

@@ -25,8 +25,8 @@ final class Shutdown {
 
   private static final long MAX_BACKLOG_MILLIS = 5_000;
 
-  /// How long the other nodes refrain from handing leaderships to this node once it has begun to
-  /// stop.
+  /// How long a stopping node asks all nodes not to hand groups over just to spread their leaders,
+  /// so that it does not get leaderships back.
   private static final long LEADERS_STAY_MILLIS = 5_000;
 
   /// How long a stop waits for reads whose callers have gone.

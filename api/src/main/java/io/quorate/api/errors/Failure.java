@@ -83,7 +83,7 @@ public enum Failure {
       "quorate: the members are changing, and too few of those that stay can vote yet: try again"),
 
   /// A change of members or protocols was refused because the cluster is not ready for it yet: the
-  /// required feature level or the directory of nodes and groups is still missing.
+  /// required feature level, the directory of nodes or the plan is still missing.
   NO_CHANGES_YET(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,

@@ -48,7 +48,7 @@ public final class WriteLimits {
   /// The maximum number of voters that a group with placement can ask for.
   public static final int MAX_REPLICAS = 9;
 
-  /// The maximum number of nodes in a cluster.
+  /// The maximum number of nodes to which a cluster can grow.
   public static final int MAX_NODES = 64;
 
   /// The maximum number of calls that may be open on one stream of `quorate.v1.Calls/Multiplex`.

@@ -42,7 +42,7 @@ public record ZooKeeperConfig(
   /// A listen URL. It names at most one group, because a client never sends its chroot.
   ///
   /// @param group the group that the URL names. If it names none, this is `default`, which stands
-  ///   for the group that each client's user owns
+  ///   for the home group of each client's user
   /// @param user the user of clients without a certificate
   public record Url(Endpoint endpoint, String group, Optional<String> user) {
     /// Whether all tenants share this URL, which is so if it names no group.

@@ -15,7 +15,7 @@ final class DiskFile implements Disk.File {
   private static final ThreadLocal<ByteBuffer> BUFFERS =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER));
 
-  /// A new file is filled in steps of this size, with a pause after each step, so that filling it
+  /// A new file is filled in steps of this size. A gentle fill pauses after each step, so that it
   /// does not delay the flushes of other files.
   private static final int STEP = 1 << 20;
 

@@ -338,8 +338,8 @@ final class Dialer {
         delay = FIRST_DELAY_MILLIS;
         ping(context);
       } else {
-        // The node did not accept the answer to its hello. This does not count as a failed attempt,
-        // because the node reports a refusal itself.
+        // The answer to the hello is a refusal, or this node has rejected it. That does not count
+        // as a failed attempt, because this node reports the refusal separately.
         failures = 0;
         delay = LAST_DELAY_MILLIS;
         context.close();
