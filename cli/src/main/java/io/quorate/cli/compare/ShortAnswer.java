@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /// @param hasFewSamples whether some comparisons could not show a difference
 public record ShortAnswer(
     String protocol, List<Reason> strengths, List<Reason> weaknesses, boolean hasFewSamples) {
-  /// The maximum number of reasons in a verdict, which keeps the answer short.
+  /// The maximum number of strengths, and also of weaknesses, in a verdict. The limit keeps the
+  /// answer short.
   private static final int MAX_REASONS = 5;
 
   /// How much shorter a protocol's pause in writes must be than those of the others, before it

@@ -37,7 +37,8 @@ public final class PeerFrames {
 
   private PeerFrames() {}
 
-  /// Passes each message in a frame to the visitor.
+  /// Passes the groups' messages in a frame to the visitor, and tells it of each segment of a
+  /// forwarded call. Other messages that belong to no group are skipped.
   ///
   /// @param to the id of the receiving node
   public static void forEach(long to, Bytes frame, Visitor visitor) {

@@ -256,9 +256,9 @@ public final class ClusterChecker implements Checker {
         || (group != Node.DEFAULT_GROUP && mayRejoin.test(voter.node()));
   }
 
-  /// Checks that a group keeps its number of voters (F3). A voter may lose its vote before its
-  /// replacement has one only if it is dead or removed, or if its disk cannot hold a snapshot of
-  /// the group.
+  /// Checks that a group keeps its number of voters, as far as the cluster plan still wants that
+  /// many (F3). A voter may lose its vote before its replacement has one only if it is dead or
+  /// removed, or if its disk cannot hold a snapshot of the group.
   private void checkRedundancy(GroupChecker checked, Era before, Era era) {
     int needed = Math.min(before.voters().size(), checked.fewestPlannedVoters(before));
     long excused =

@@ -78,7 +78,7 @@ public final class LockHistory {
       isLostEarly = isLeaseTrusted;
     }
 
-    /// Records that the client has ended its attempt to get the lock.
+    /// Records that the client is done with this attempt, whether or not it got the lock.
     public void onEnd() {
       isOver = true;
     }

@@ -59,8 +59,8 @@ public final class RegisterSearch {
   private final int steps;
   private final BitSet done = new BitSet();
 
-  /// The answered operations, sorted by the time of their call. The next field has them sorted by
-  /// their end.
+  /// The operations that certainly took effect, sorted by the time of their call. The next field
+  /// has them sorted by their end.
   private final List<Integer> byCall = new ArrayList<>();
 
   private final List<Integer> byEnd;

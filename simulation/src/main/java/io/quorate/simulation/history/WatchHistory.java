@@ -127,7 +127,7 @@ public final class WatchHistory {
   /// The reference events by revision.
   private final TreeMap<Long, List<KeyEvent>> truth = new TreeMap<>();
 
-  /// The revisions at which clients have asked for a compaction. Previous values from before such a
+  /// The revisions at which the store may have been compacted. Previous values from before such a
   /// revision may be missing.
   private final TreeSet<Long> compactions = new TreeSet<>();
 

@@ -8,8 +8,8 @@ import java.util.List;
 
 /// Executes and records the runs of the lab.
 public final class Lab {
-  /// The maximum number of protocol steps in one recording of a seed, which keeps the recording at
-  /// a few megabytes.
+  /// The maximum number of steps in one recording of a seed, which keeps the recording at a few
+  /// megabytes.
   private static final int MAX_STEPS = 20_000;
 
   private static final long MICROSECOND = 1_000;

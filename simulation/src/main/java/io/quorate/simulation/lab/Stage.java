@@ -68,8 +68,8 @@ final class Stage {
     return recorder.finish(protocol, violation, stores.recorded(), boards, clients.calls());
   }
 
-  /// Shows a [Recording.Board] with the state of a lock or a transaction, and records it again
-  /// whenever its content changes.
+  /// Shows a [Recording.Board] with the given title and fields, and records it again whenever its
+  /// content changes.
   void showBoard(String kind, Supplier<String> title, Supplier<List<Recording.Field>> fields) {
     drawBoard =
         () -> {
