@@ -99,8 +99,9 @@ public final class Features {
     return row.name() + "; " + data.title();
   }
 
-  /// Warms a system up by running each benchmark row for the same length of time. etcd has no JIT
-  /// compiler, so its warm-up is shorter, and only serves to warm up the clients.
+  /// Warms a system up by running its benchmark rows in turn, each for about the same time. The
+  /// rows of the command-line tools are left out. etcd has no JIT compiler, so its warm-up is
+  /// shorter, and only serves to warm up the clients.
   private void warmUp(Side side, Data data) throws Exception {
     System.err.println("warm-up of " + side.system().title);
     side.fill(data);

@@ -174,8 +174,8 @@ public final class Bulk {
     }
   }
 
-  /// Returns the longest pause of the puts around a delete. It first waits until puts flow again,
-  /// because a store may stall after it has answered the delete.
+  /// Waits until puts flow again after a delete, and returns their longest pause during that wait.
+  /// The wait is needed because a store may stall after it has answered the delete.
   private static double longestWaitMillis(Writers writer) throws InterruptedException {
     var goesOn = Generator.during(PATIENCE);
     double longest = 0;

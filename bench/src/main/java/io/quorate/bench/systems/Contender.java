@@ -29,8 +29,8 @@ public final class Contender extends ConnectedCluster {
     ETCD_MLOCK("etcd-mlock", "etcd with mlock"),
     /// Another build of Quorate.
     BASELINE("baseline", "baseline"),
-    /// ZooKeeper, which is measured only with small requests and locks. The class [ZooKeeper]
-    /// starts its servers.
+    /// ZooKeeper, which takes part in only some of the scenes. The class [ZooKeeper] starts its
+    /// servers.
     ZOOKEEPER("zookeeper", "ZooKeeper");
 
     /// The name in options and data files.

@@ -56,7 +56,8 @@ public final class Shrinking {
   }
 
   /// Splits the faults into `parts` slices, and returns them without the first slice that is not
-  /// needed to make the run fail. Returns null if every slice is needed.
+  /// needed to make the run fail. Returns null if every slice is needed, or if no runs are left to
+  /// find out.
   private @Nullable List<Integer> without(List<Integer> faults, int parts) {
     for (int part = 0; part < parts; part++) {
       int from = faults.size() * part / parts;

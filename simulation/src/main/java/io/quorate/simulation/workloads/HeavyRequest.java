@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// A request that is just small enough for a node to accept, and that costs as much work as
-/// possible. Tests send the same requests to simulated and to real nodes.
+/// A request that is small enough for a node to accept, and that costs as much work as possible.
+/// Tests send the same requests to simulated and to real nodes.
 ///
 /// @param shape a description of what makes the request expensive
 public record HeavyRequest(MethodDescriptor method, String shape, Bytes encoded) {

@@ -31,7 +31,7 @@ public interface Workload {
   void finish();
 
   /// Runs an optional trial, in which the workload injects faults of its own. It is called after
-  /// all other checks of the run.
+  /// the histories of all workloads and the final state have been checked.
   default void runTrial() {}
 
   default Counts counts() {

@@ -103,7 +103,7 @@ public final class TreeHistory {
     isOver = true;
   }
 
-  /// Runs a command that a replica has applied on the model.
+  /// Updates the model with a command that a replica has applied.
   ///
   /// @param isFull whether the alarm `NOSPACE` is raised when the command is applied. The alarm may
   ///   have been raised after the command was proposed, so the command's own flag for space is not

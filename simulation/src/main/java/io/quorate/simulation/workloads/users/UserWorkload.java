@@ -47,7 +47,7 @@ public final class UserWorkload implements Workload {
   /// several calls in a row, which seldom fail before the faults.
   private static final int PREPARED = 12;
 
-  /// A call of etcd's `Auth` service that changes a user's rights.
+  /// A call of etcd's `Auth` service that changes users or roles, or turns authentication on.
   ///
   /// @param forbids the groups in which the user has no right afterwards
   private record Change(
