@@ -61,9 +61,8 @@ public final class FileDisk implements Disk {
       createDirectories(parent);
     }
     Files.createDirectories(directory, OwnerOnly.DIRECTORY);
-    if (parent != null
-        && Files.isReadable(parent)) {
-          // An unreadable parent directory is skipped, because it cannot be opened and forced.
+    if (parent != null && Files.isReadable(parent)) {
+      // An unreadable parent directory is skipped, because it cannot be opened and forced.
       Directories.force(parent);
     }
   }
