@@ -98,7 +98,7 @@ public enum FeatureLevel {
   /// before it accepts new commands. So code that proposes a command need not check for this level.
   public static final int OLDEST_PEER = SEPARATE_ENGINES.number;
 
-  /// The release with the level [#OLDEST_PEER].
+  /// The Quorate release whose highest feature level is [#OLDEST_PEER].
   public static final String OLDEST_PEER_RELEASE = "0.8.0";
 
   private final int number;

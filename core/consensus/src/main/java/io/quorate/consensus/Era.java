@@ -118,7 +118,8 @@ public record Era(
       return new Options(electing, deciding, millis, driftPpm, leaderlessReads, localReadsMillis);
     }
 
-    /// Returns these options with majorities as quorums.
+    /// Returns a copy of these options in which both the electing and the deciding quorum are
+    /// majorities.
     public Options withMajorities() {
       return new Options(0, 0, leaseMillis, leaseDriftPpm, leaderlessReads, localReadsMillis);
     }
@@ -258,7 +259,8 @@ public record Era(
     return ((number - 1) << Integer.SIZE) + term;
   }
 
-  /// The inverse of [#visibleTerm], for any era.
+  /// Converts a term that clients see back to the term within its era. This is the inverse of
+  /// [#visibleTerm], and works for any era.
   public static long termWithin(long visibleTerm) {
     return Integer.toUnsignedLong((int) visibleTerm);
   }

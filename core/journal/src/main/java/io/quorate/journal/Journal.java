@@ -55,10 +55,10 @@ public final class Journal {
     void item(long frame, int group, int type, Bytes content) throws MalformedException;
   }
 
-  /// Compares the replayed items with the rest of the data directory, before any file is changed.
+  /// A check that compares the replayed journal items with the rest of the data directory. It runs
+  /// while the journal is opened, before any file is changed.
   public interface Check {
-    /// Runs the check, and throws if the replayed journal does not match the rest of the data
-    /// directory.
+    /// Throws if the replayed journal does not match the rest of the data directory.
     ///
     /// @param preceding the name of the segment file before the first one that was replayed, which
     ///   is deleted or lost; null if the journal still begins with its first segment
@@ -156,7 +156,7 @@ public final class Journal {
     return pending;
   }
 
-  /// Ends the item.
+  /// Ends the item that was started with [#begin].
   ///
   /// @return the number of the frame that will hold it
   public long end() {
@@ -426,7 +426,7 @@ public final class Journal {
       this.diskId = diskId;
     }
 
-    /// The items of the frame.
+    /// Reads this frame from its segment file, and returns its items.
     ///
     /// @throws DamageException if the frame is damaged
     public List<Item> read() throws DamageException {

@@ -54,8 +54,8 @@ final class Scan {
     for (int i = 0; i < files.size(); i++) {
       var file = files.get(i);
       if (segment != null && !continues(file)) {
-        // This segment does not continue the previous one, so the journal ends before it, unless
-        // the later checks find that it is damaged.
+        // The next file does not continue the previous segment, so the journal ends before that
+        // file, unless the checks below find damage.
         break;
       }
       segment = new Segment(file.number(), file.file(), firstFrameOf(file));
@@ -148,8 +148,8 @@ final class Scan {
       nextFrame = frame.number();
       previous = frame.previous();
     } else if (file.number() > 1) {
-      // The earlier segments are gone, and a segment is deleted only when a frame of a later one is
-      // durable. So an incomplete first frame is damage, not a torn tail.
+      // The segments before this one were deleted, which happens only once a frame of a later
+      // segment is durable. So an incomplete first frame is damage, not a torn tail.
       throw new DamageException(
           Segment.name(file.number()),
           Frame.SECTOR,

@@ -97,7 +97,7 @@ final class Segment {
     return preparedBytes;
   }
 
-  /// Whether a frame fits into the prepared length.
+  /// Whether a further frame of `space` bytes fits into the preallocated length of the file.
   boolean hasRoomFor(long space) {
     return end + space <= preparedBytes;
   }

@@ -32,8 +32,8 @@ final class Segments {
   private boolean isDeferring;
 
   /// The number of the first segment that is free of erased records. The files of earlier segments
-  /// may hold such records, and are not reused. During an erasure, it is [#UNKNOWN] until a segment
-  /// without old content is being prepared.
+  /// may hold such records, and are not reused. When an erasure begins, the number is [#UNKNOWN]
+  /// until the preparation of a segment without old content starts.
   private long firstClean;
 
   Segments(Disk disk, Bytes diskId, long capacityBytes) {
@@ -94,10 +94,10 @@ final class Segments {
     return inUse.getLast();
   }
 
-  /// Returns the oldest segment that must be kept so that the completed segments from it on hold at
-  /// least `bytes` together. At least one completed segment is kept. A journal's first segments are
-  /// smaller than usual, so enough of them are kept to make up one segment of the usual size. If
-  /// all segments together are too small, the result is the oldest segment.
+  /// Returns the oldest segment to keep in order to retain at least `bytes` in completed segments.
+  /// At least one completed segment is kept. A journal's first segments are smaller than usual, so
+  /// enough of them are kept to make up one segment of the usual size. If all segments together are
+  /// too small, the result is the oldest segment.
   Segment oldestRecent(long bytes) {
     var newestFirst = inUse.descendingIterator();
     var oldest = newestFirst.next();

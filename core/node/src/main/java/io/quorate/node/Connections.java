@@ -78,7 +78,7 @@ final class Connections {
             peers::self, ports.network(), peerDiskIds, handshake, new FromPeers(), ports.log());
   }
 
-  /// Returns the interface through which the node's groups use the node.
+  /// Returns the view of this node that its [GroupTable] and its groups use.
   GroupTable.NodeAccess forGroups() {
     return new ForGroups();
   }

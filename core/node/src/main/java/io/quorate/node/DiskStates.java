@@ -64,7 +64,7 @@ public final class DiskStates {
     this.timeoutNanos = node.timing().electionNanos();
   }
 
-  /// This node's disk.
+  /// Returns the tracker of the free space on this node's disk.
   public DiskSpace space() {
     return space;
   }

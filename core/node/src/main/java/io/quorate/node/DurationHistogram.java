@@ -36,7 +36,8 @@ public final class DurationHistogram {
     return firstBoundNanos << bucket;
   }
 
-  /// The number of durations in a bucket alone, that is, above the bound of the one before it.
+  /// Returns the number of durations in one bucket. The count is not cumulative: it includes only
+  /// durations above the bound of the previous bucket.
   ///
   /// @param bucket counts from 0; [#buckets] is the one for longer durations
   public long count(int bucket) {

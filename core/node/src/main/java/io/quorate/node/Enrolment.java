@@ -46,8 +46,8 @@ final class Enrolment {
   private boolean isAsking;
   private boolean isOver;
 
-  /// The time at which the node began to ask to join, or at which a member at a known address last
-  /// answered.
+  /// The time since which the members at known addresses have been silent: the time of their last
+  /// answer, or, before any answer, the time at which this node began to ask to join.
   private long silentSince;
 
   private String lastAnswer =
@@ -109,8 +109,8 @@ final class Enrolment {
     return hasOwnIds(found) ? found : found.reassign(ports.disk(), peers.self(), peers.cluster());
   }
 
-  /// The answer with which the node has joined the cluster before this start; null if there is
-  /// none.
+  /// Returns the answer with which the cluster accepted this node's join request before this start;
+  /// null if there is none.
   Join.@Nullable Accepted accepted() {
     return accepted;
   }

@@ -30,9 +30,9 @@ public final class Eraser {
   /// can catch up from the journal.
   private static final long RETURN_GRACE = 15 * SECOND;
 
-  /// The longest time that an erasure waits before it releases old segments. It also waits this
-  /// long after a read by a continuous backup. The time is enough for a restart of a node or of
-  /// that backup.
+  /// The longest time that an erasure waits before it releases old segments. Within that limit, it
+  /// also waits this long after a continuous backup has read the journal. The time is enough for a
+  /// restart of a node or of that backup.
   private static final long LONG_GRACE = 180 * SECOND;
 
   /// The pause between two erasures, so that one covers many deletions.

@@ -58,7 +58,8 @@ public final class FullDisks {
   private long judgesAt = Long.MAX_VALUE;
   private long actsAt = Long.MAX_VALUE;
 
-  /// The size of `default` when this node's disk last had room; negative if it has room now.
+  /// The size of the replica of `default` when this node's disk was found to have become full;
+  /// negative while the disk has room.
   private long defaultBytes = -1;
 
   FullDisks(Node<?> node, DiskStates disks) {
@@ -71,8 +72,9 @@ public final class FullDisks {
 
   /// Whether a group may grow, as far as the disks of its members are concerned.
   public boolean allowGrowth(Group<?> group) {
-    // A replica whose group has not begun on this node is not checked. A node that waits to join
-    // takes its era from its command-line flags, and that era may have invalid quorums.
+    // Growth is allowed without looking at the quorums while the replica has no state yet. A node
+    // that waits to join takes its era from its command-line flags, and that era may have invalid
+    // quorums.
     if (!disks.hasFullDisks() || !group.replica().hasBegun()) {
       return true;
     }

@@ -205,8 +205,8 @@ public final class Group<R> {
   }
 
   /// Whether a majority of the voters is up and not corrupt. Without such a majority, even a
-  /// corrupt replica offers images, because no other voter may have the state that a lagging
-  /// replica needs.
+  /// corrupt replica lets other replicas copy its state, because no other voter may have the state
+  /// that a lagging replica needs.
   private boolean hasSoundMajority() {
     var voters = replica.voters();
     return voters.stream()
@@ -404,7 +404,8 @@ public final class Group<R> {
     sendToOthers(new GroupMessage.LacksMemory());
   }
 
-  /// Whether another member has just called [#reportLackOfMemory].
+  /// Whether another member has recently reported that it has no memory for further replicated
+  /// state; see [#reportLackOfMemory].
   public boolean memberLacksMemory() {
     return clock.getAsLong() < memberLacksMemoryUntil;
   }
@@ -693,7 +694,7 @@ public final class Group<R> {
 
   // The methods below run in each turn of the node loop.
 
-  /// Whether [#turn] has something to do now.
+  /// Whether [#turn] has work now: requests to send, a step of the replica, or an expired timer.
   boolean wantsTurn(long now) {
     return proposals.wantsTurn(now)
         || now >= localReads.nextDeadline()

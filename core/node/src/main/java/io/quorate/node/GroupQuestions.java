@@ -24,17 +24,20 @@ public final class GroupQuestions {
             self, incarnation, sender, GroupMessage.AskActivity::new, GroupMessage.Activity::new);
   }
 
-  /// Questions for the report of a node, in the group `default`.
+  /// Returns the [Questions] that ask nodes for a report on their replicas. They are asked in the
+  /// group `default`.
   public Questions<NodeReport> reports() {
     return reports;
   }
 
-  /// Questions for the applied indexes of a node by group, in the group `default`.
+  /// Returns the [Questions] that ask nodes for the applied index of each of their replicas. They
+  /// are asked in the group `default`.
   public Questions<NodeProgress> positions() {
     return positions;
   }
 
-  /// Questions for the resources and recent requests of a node, in the group `default`.
+  /// Returns the [Questions] that ask nodes about their resources and recent requests. They are
+  /// asked in the group `default`.
   public Questions<Bytes> activity() {
     return activity;
   }

@@ -47,7 +47,8 @@ public final class GroupTable<R> {
   /// The memory budget for requests that wait for a group, including their commands.
   private static final long REQUEST_BYTES = 160 << 20;
 
-  /// The memory of entries that wait to be applied. Later ones are read back from the journal.
+  /// The memory budget for entries that wait to be applied. Entries that do not fit are read back
+  /// from the journal later.
   private static final long UNAPPLIED_BYTES = 32 << 20;
 
   /// The memory budget for messages of an era that their replica has not entered yet.
@@ -77,7 +78,7 @@ public final class GroupTable<R> {
 
     Distances distances();
 
-    /// A group other than `default` has been opened.
+    /// Called when a group other than `default` has been opened.
     void onOtherGroup();
   }
 
@@ -109,7 +110,8 @@ public final class GroupTable<R> {
 
   private boolean isAwakeCurrent;
 
-  /// Groups that are out of service, and may still have data here.
+  /// The groups that were [retired][#retire], by number. They are out of service, and may still
+  /// have data on this node.
   private final Map<Integer, Group<R>> retired = new TreeMap<>();
 
   /// The numbers of the groups whose replica the node has deleted since it started.
@@ -138,7 +140,8 @@ public final class GroupTable<R> {
 
   // The methods below run while the node starts.
 
-  /// Takes an item that the node has journaled before this start.
+  /// Adds an item that the node journaled before this start to the history of its group, during the
+  /// replay of the journal.
   void replay(long frame, int number, int type, Bytes content) throws MalformedException {
     histories.computeIfAbsent(number, this::emptyHistory).add(frame, type, content);
   }
@@ -178,7 +181,7 @@ public final class GroupTable<R> {
 
   // The methods below open and delete the replicas of groups other than `default`.
 
-  /// Begins this node's replica of a group's first era.
+  /// Opens this node's replica of a new group, and starts the group's first era.
   ///
   /// @param firstEra the same on all nodes
   /// @throws DamageException if the store is damaged, or has another origin than the group
@@ -355,8 +358,8 @@ public final class GroupTable<R> {
       node.onOtherGroup();
     }
     if (known.isDeleted(number)) {
-      // The group is already known to be deleted. This node's directory of groups lags behind, and
-      // has only just created it.
+      // The group that was just opened is already known to be deleted. This node's directory of
+      // groups lags behind, and has only just created it.
       made.leave();
     }
     return made;

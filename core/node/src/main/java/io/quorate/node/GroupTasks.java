@@ -98,7 +98,7 @@ public final class GroupTasks {
     tasks.forEach(Task::check);
   }
 
-  /// Adds a task that runs as soon as it is needed.
+  /// Adds a task that runs whenever `isNeeded` holds.
   public void whenever(BooleanSupplier isNeeded, Consumer<Done> run) {
     tasks.add(new Task(isNeeded, run));
   }

@@ -39,7 +39,8 @@ public final class HandOvers {
   /// leaders or because this node is slow or badly connected.
   private final Map<Group<?>, ReplicaId> planned = new LinkedHashMap<>();
 
-  /// When each hand-over for a full disk began.
+  /// For each group that this node hands over because its disk is full, the time at which the
+  /// hand-over began.
   private final Map<Group<?>, Long> forFullDisk = new LinkedHashMap<>();
 
   private long plannedAt;

@@ -47,7 +47,8 @@ public final class LeaderChoice {
     return inLeaderZone(group).stream().anyMatch(voter -> node.isReachable(voter.node()));
   }
 
-  /// Whether the voter on a node is a good place for the leader.
+  /// Whether the voter on a node is a good place for the group's leader: the node is [well
+  /// placed][#isWellPlaced], and its health is no worse than `SUSPECT`.
   boolean suits(Group<?> group, long other) {
     return isWellPlaced(group, other) && isWellEnough(other);
   }

@@ -73,7 +73,7 @@ final class LeaderSpread<R> {
   private int busyTurns;
   private long loadHandOvers;
 
-  /// Nodes whose link is broken.
+  /// The nodes to which this node's link is broken.
   private final Set<Long> broken = new TreeSet<>();
 
   /// When a link last broke or was opened.

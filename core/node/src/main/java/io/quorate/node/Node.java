@@ -74,8 +74,9 @@ public final class Node<R> implements Scheduler {
 
   /// Opens the state machines of the node's groups.
   public interface StateMachines<R> {
-    /// Reads the states in these directories, and changes no file. Also checks the groups that the
-    /// state of `default` places on this node, but that have not begun yet.
+    /// Reads the stored state of each group from its directory, and changes no file. Also checks
+    /// the groups that the state of `default` places on this node, but whose replicas have not
+    /// started an era here yet.
     ///
     /// @param directories the directory of each state, by the number of its group
     /// @throws DamageException if the stored data do not belong together
@@ -226,8 +227,8 @@ public final class Node<R> implements Scheduler {
 
   // The next few methods concern the other nodes of the cluster.
 
-  /// Takes the cluster's nodes from the replicated directory. They replace the founders once the
-  /// members of the cluster have changed.
+  /// Updates the set of the cluster's nodes from the replicated directory. These nodes replace the
+  /// founders once the members of the cluster have changed.
   public void follow(Roster roster) {
     connections.follow(roster);
   }

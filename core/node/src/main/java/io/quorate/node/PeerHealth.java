@@ -20,7 +20,7 @@ import io.quorate.node.peers.Network;
 /// Only a cluster with several groups or with placement sends the heartbeats that show `DOWN`.
 /// States guide routing and the choice of leaders. Safety does not depend on them.
 public final class PeerHealth {
-  /// The states, from the best to the worst.
+  /// The health states of a node, from the best to the worst.
   public enum State {
     HEALTHY,
     SUSPECT,

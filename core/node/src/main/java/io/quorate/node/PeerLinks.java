@@ -131,7 +131,8 @@ final class PeerLinks implements Links {
     return isFull && !isLossy && network.roundTripNanos(other) > 0 ? 0 : lag;
   }
 
-  /// Sends the round trips and delays of this node to the others, even if none is notable.
+  /// Sends this node's round-trip times and delays to the other nodes now, even if they are too
+  /// small to be reported otherwise.
   void reportNow() {
     if (!node.table().isWithheld()) {
       distances.report(node.now());

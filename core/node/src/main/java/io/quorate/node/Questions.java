@@ -28,7 +28,7 @@ public final class Questions<A> {
     final Consumer<SortedMap<Long, A>> then;
     final SortedMap<Long, A> answers = new TreeMap<>();
 
-    /// The replicas that have not answered, by node.
+    /// The replicas that have not answered the question yet, by node.
     final Map<Long, ReplicaId> missing = new TreeMap<>();
 
     Round(long number, Consumer<SortedMap<Long, A>> then) {

@@ -46,7 +46,7 @@ final class Startup {
 
   private Set<Long> otherVoters = new TreeSet<>();
 
-  /// The parts of the node that know its peers.
+  /// The components through which the startup learns about the other nodes and their answers.
   record Contacts(
       Peers peers,
       Enrolment enrolment,

@@ -36,7 +36,7 @@ final class EraChange {
   private final EraAnnouncer announcer;
   private final EarlyMessages early;
 
-  /// The journal frame that holds the start of the era.
+  /// The journal frame that holds the checkpoint with which the replica started its present era.
   private long eraFrame;
 
   EraChange(

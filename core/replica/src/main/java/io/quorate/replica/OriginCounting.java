@@ -33,9 +33,9 @@ import java.util.function.Consumer;
 /// No message of this class is sent again. If one is lost, the origin hears the decision from the
 /// leader.
 final class OriginCounting {
-  /// The acknowledgements that this voter still owes to a distant replica that counts them itself
-  /// for its own writes. They extend up to the last entry that the leader has marked for that
-  /// replica.
+  /// The acknowledgements that this voter still has to send to one distant replica, which counts
+  /// the acknowledgements of its own writes. They extend up to the last entry that the leader has
+  /// marked for that replica.
   private static final class Debt {
     long marked;
     long told;

@@ -36,7 +36,8 @@ final class Participation {
 
   /// Creates the initial state of a replica that has just been opened.
   ///
-  /// @param restored the era found in the journal; null if the group has not begun on this node
+  /// @param restored the era found in the journal; null if the journal records no era of this
+  ///   replica
   Participation(
       ReplicaSettings settings,
       ReplicaPorts ports,

@@ -47,10 +47,10 @@ public final class Replica<R> {
   private final ReplicaParts<R> parts;
   private long lastStep;
 
-  /// Restores a replica from its journal. If its group has begun, it takes part from its first step
-  /// on.
+  /// Restores a replica from its journal. If the journal records an era of the replica, it takes
+  /// part from its first step on.
   ///
-  /// @param firstEra the era for [#begin()] or [#join], if the group has not begun here yet
+  /// @param firstEra the era for [#begin()] or [#join], if the journal records none
   /// @throws DamageException if the journal lacks decided entries that are needed
   public Replica(
       ReplicaSettings settings,
@@ -75,8 +75,8 @@ public final class Replica<R> {
     parts.eraChange.begin();
   }
 
-  /// Begins a replica that a later era has added. It starts from the image of another replica,
-  /// because the log of a restored group lacks the initial state.
+  /// Starts a replica that was added to the group by an era after the first. It starts from the
+  /// image of another replica, because the log of a restored group lacks the initial state.
   ///
   /// @param hasPredecessor whether the node has had another replica of the group since it started.
   ///   That replica deletes its own data, once its last reader has finished
@@ -101,8 +101,8 @@ public final class Replica<R> {
     return parts.participation.hasLeft();
   }
 
-  /// Whether the replica has a state, because its group has begun here, before or after the node's
-  /// last start.
+  /// Whether the replica has a state, because it has started the group's first era or installed its
+  /// first image, before or after the node's last start.
   public boolean hasBegun() {
     return parts.participation.hasBegun();
   }
@@ -111,7 +111,8 @@ public final class Replica<R> {
     return parts.participation.id();
   }
 
-  /// The era that the replica is in, or that its group will begin with.
+  /// The era that the replica is in. Until it [has a state][#hasBegun], this is the era that it
+  /// will start in.
   public Era era() {
     return parts.participation.era();
   }
@@ -457,7 +458,8 @@ public final class Replica<R> {
     }
   }
 
-  /// Whether the group has no checkpoint in the present segment, or still keeps older segments.
+  /// Whether the group has no checkpoint in the present journal segment, or still keeps the journal
+  /// from deleting older segments.
   public boolean needsCheckpoint() {
     return parts.log.needsCheckpoint();
   }

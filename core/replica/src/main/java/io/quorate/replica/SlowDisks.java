@@ -52,8 +52,9 @@ final class SlowDisks {
         .toArray();
   }
 
-  /// How much of the time since the last call is hidden from the timers of the consensus machine,
-  /// to slow them down. It is 0 while a leader is known, so this never prolongs a leader lease.
+  /// Returns how much of the time since the last call should be subtracted from the consensus
+  /// machine's clock, to slow its timers down. The result is 0 while a leader is known, so this
+  /// never prolongs a leader lease.
   long pausedNanos(long now, List<ReplicaId> voters, boolean isLed) {
     long elapsed = isStretching ? now - stretchedUntil : 0;
     long stretch = isLed || !liveness.hasSlowDisks() ? 1 : stretchOf(voters);

@@ -155,7 +155,7 @@ public final class AccountTree {
 
   /// Whether a charge may grow by `more` bytes.
   ///
-  /// @param margin the bytes that must remain of the account's share
+  /// @param margin the bytes that must remain of the account's share of the reserved memory
   /// @param held the bytes that all accounts hold together
   private boolean fits(Charge charge, long more, long margin, long held) {
     // A node that holds little memory admits any amount, so that even the largest response fits.
@@ -246,8 +246,8 @@ public final class AccountTree {
       var waiter = waiters.get(charge);
 
       if (waiter != null && mayContinue(charge, waiter, bytes() + promised)) {
-        // A resumed response is not added to the promised memory, because it reserves its memory
-        // itself.
+        // A waiting response that may now continue is not added to `promised`, because it reserves
+        // its memory itself.
         promised += waiter.isResponse ? 0 : waiter.bytes;
         waiters.remove(charge);
         waiter.then.run();

@@ -11,7 +11,7 @@ public final class Charge {
   /// The charge for work that the node does for itself. It counts no memory, and always has room.
   public static final Charge NONE = released();
 
-  /// The value of the deadline for a call without a deadline.
+  /// The value that stands for "no deadline" in a call's deadline.
   public static final long NEVER = Long.MAX_VALUE;
 
   private final AccountTree tree;

@@ -10,8 +10,8 @@ public final class Prices {
   /// The memory of a call, without its request and its responses.
   public static final long CALL_BYTES = 3 << 10;
 
-  /// Responses up to this size always have room, because their call was admitted. A stream may also
-  /// buffer this much without counting it.
+  /// A response up to this size is never refused or delayed for lack of memory, because its call
+  /// was already admitted. A stream may also buffer this much without counting it.
   public static final int SMALL_RESPONSE_BYTES = 2 << 10;
 
   /// The memory of a stream, without its requests and its counted responses.

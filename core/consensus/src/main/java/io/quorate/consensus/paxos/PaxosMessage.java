@@ -272,7 +272,8 @@ public sealed interface PaxosMessage extends Message {
         }
       };
 
-  /// Reads entries in ascending order, with gaps. Their term is 0.
+  /// Reads a list of entries, and checks that their slots ascend and that their term is 0. The
+  /// slots may have gaps.
   static List<Entry> readEntries(WireReader in) throws MalformedException {
     var entries = Entry.LIST_CODEC.read(in);
     long end = 0;

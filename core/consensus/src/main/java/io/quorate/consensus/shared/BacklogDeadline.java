@@ -41,8 +41,8 @@ public final class BacklogDeadline {
     return checkAt;
   }
 
-  /// Returns a deadline that, without a backlog, passes no later than `end`. If this deadline
-  /// already does, it is returned itself.
+  /// Returns a deadline that passes no later than `end` if the links have no backlog. Returns this
+  /// deadline if it already meets that condition.
   public BacklogDeadline atMost(long end) {
     return end < usualEnd ? new BacklogDeadline(self, end, roundTrips, awaited) : this;
   }

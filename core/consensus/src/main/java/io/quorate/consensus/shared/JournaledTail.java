@@ -13,8 +13,8 @@ public final class JournaledTail {
   /// tail is empty.
   private long first = 1;
 
-  /// Replaces the log from index `from` on. Without entries, the log begins anew at `from`, and
-  /// everything before is decided.
+  /// Replaces the entries from index `from` on with `replacing`. If `replacing` is empty, the log
+  /// begins anew at `from`, and everything before is decided.
   public void replace(long from, List<Entry> replacing) {
     if (replacing.isEmpty() || from < first || from > last() + 1) {
       // The new entries do not adjoin the tail, so the tail starts anew. Everything between the two

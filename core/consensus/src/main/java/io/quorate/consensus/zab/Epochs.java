@@ -66,7 +66,8 @@ final class Epochs {
 
   /// Accepts a leader's new epoch.
   ///
-  /// @return whether the promise was made to this leader
+  /// @return whether this member's promise for the epoch was made to `leader`, and not to another
+  ///   leader
   boolean accept(long epoch, ReplicaId leader) {
     require(epoch >= accepted, "epoch %d accepted after %d", epoch, accepted);
     if (epoch > accepted) {

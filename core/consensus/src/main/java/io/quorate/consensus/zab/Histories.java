@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Histories {
   private Histories() {}
 
-  /// Returns a summary of a history: its decided point, and then the last point of each epoch after
-  /// that.
+  /// Returns a summary of a history as log positions: that of its last decided entry, and then that
+  /// of the last undecided entry of each epoch.
   static List<Point> ends(TermLog history) {
     var ends = new ArrayList<Point>();
     ends.add(history.decidedPoint());

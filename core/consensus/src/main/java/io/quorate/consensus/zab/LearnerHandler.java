@@ -50,7 +50,7 @@ final class LearnerHandler {
   /// The index of the last entry that was sent to the member before NEWLEADER.
   long synchronizedTo;
 
-  /// The next entry to send.
+  /// The index of the next entry to send to the member.
   long next;
 
   /// The index up to which the member durably holds the leader's history. It never decreases within

@@ -18,7 +18,8 @@ final class Synchronization {
   private final long epoch;
   private final Set<ReplicaId> acked = new TreeSet<>();
 
-  /// The last entry of the initial history.
+  /// The index of the last entry of the epoch's initial history, which is the leader's history when
+  /// synchronization begins.
   private final long initialEnd;
 
   private boolean entered;

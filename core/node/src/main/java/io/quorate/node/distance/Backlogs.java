@@ -39,7 +39,8 @@ public final class Backlogs {
     /// The time before which everything that was sent on the link has either arrived or been lost.
     long settledAt;
 
-    /// Whether a probe has returned since this node's own data last made the link busy.
+    /// Whether a probe has returned since the last time that data sent by this node made the link
+    /// count as busy.
     boolean isConfirmed = true;
   }
 

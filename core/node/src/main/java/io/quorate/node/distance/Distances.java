@@ -27,8 +27,8 @@ public final class Distances implements Proximity {
   /// messages.
   private static final long FAR_NANOS = 2_000_000;
 
-  /// If the round trip is longer than this threshold, a small request is sent without waiting for
-  /// the answer to the previous one.
+  /// If the round trip is longer than this threshold, a read barrier or a batch that is not full is
+  /// sent without waiting for the answer to the previous one.
   private static final long PIPELINED_NANOS = 1_000_000;
 
   /// The maximum number of small requests that are sent within one round trip. So the interval
@@ -53,11 +53,11 @@ public final class Distances implements Proximity {
   private final Map<Long, Row> rows = new TreeMap<>();
   private SortedMap<Long, Long> own = new TreeMap<>();
 
-  /// The nodes in the row of round-trip times that this node sent last.
+  /// The nodes whose round-trip times were in the last report that this node sent.
   private Set<Long> reported = new TreeSet<>();
 
-  /// The last time at which this node had measured a round trip to every other node. If that has
-  /// never been so, it is the time of the first measurement.
+  /// The last time at which this node had a round-trip time for every other node. If it has never
+  /// had them all, this is the time of the first measurement.
   private long completeAt = Long.MIN_VALUE;
 
   /// The longest round trip in the table.
@@ -85,9 +85,9 @@ public final class Distances implements Proximity {
     return roundTrip / 2 + NOISE_NANOS;
   }
 
-  /// Returns the earliest time at which a small request may be sent while the previous one is still
-  /// unanswered. Returns `Long.MAX_VALUE` if the request should wait for the answer, and collect
-  /// more work meanwhile.
+  /// Returns the earliest time at which a small request, such as a read barrier or a batch that is
+  /// not full, may be sent while the previous one is still unanswered. Returns `Long.MAX_VALUE` if
+  /// the request should wait for the answer, and collect more work meanwhile.
   public static long followsAt(long lastSentAt, long roundTrip) {
     return roundTrip <= PIPELINED_NANOS
         ? Long.MAX_VALUE
@@ -106,8 +106,8 @@ public final class Distances implements Proximity {
     }
     rows.values().removeIf(row -> now - row.heardAt > VALID_NANOS);
     longest = longestOf(own);
-    // A missing link is worth reporting only after a while, because each link is missing for a
-    // moment after a start.
+    // A missing link is reported to the other nodes only after a while, because each link is
+    // missing for a moment after a start.
     boolean isNotable = isWanted || isFar(longest) || now - completeAt > REPORT_NANOS;
     boolean isOutdated = now < reportAt + VALID_NANOS && !own.keySet().equals(reported);
     if ((isNotable && now >= reportAt) || isOutdated) {
@@ -229,8 +229,8 @@ public final class Distances implements Proximity {
     }
     long leader = self.getAsLong();
     long toQuorum = toQuorum(leader, era);
-    // A node that is near the leader also gains from counting the acknowledgements itself, if its
-    // routes to the other voters are much shorter than the leader's.
+    // Counting the acknowledgements itself helps not only a node that is far from the leader. It
+    // also helps a near node whose routes to the other voters are much shorter than the leader's.
     return isFar(toQuorum)
         && (isFar(to(node)) || isFar(to(node) + toQuorum - ofWrite(node, leader, era)));
   }
@@ -248,10 +248,9 @@ public final class Distances implements Proximity {
     return hasRival(node, era, best -> isMuchFarther(toQuorum(node, era), best));
   }
 
-  /// Whether a voter's round trip to a quorum is nearly as short as the best voter's: it may be
-  /// longer by half of the tolerance beyond which the voter would count as [remote][#isRemote]. The
-  /// margin ensures that a small change of the round trips does not move the leaders away from that
-  /// voter again.
+  /// Whether a voter's round trip to a quorum is nearly as short as the best voter's. It may be
+  /// longer by only half of the tolerance that [#isRemote] allows. This stricter limit ensures that
+  /// a small change of the round trips does not move the leaders away from that voter again.
   public boolean isCentral(long node, Era era) {
     return !hasRival(node, era, best -> toQuorum(node, era) > best + tolerance(best) / 2);
   }
@@ -276,8 +275,8 @@ public final class Distances implements Proximity {
     if (!era.hasVoterOn(origin)) {
       return there + toQuorum(leader, era);
     }
-    // The entry goes to the leader, from there to each voter, and its acknowledgement to the
-    // origin.
+    // The write's entry travels to the leader and from there to each voter, and each voter's
+    // acknowledgement travels directly to `origin`.
     long acknowledged =
         -Quorum.of(era)
             .decidedUpTo(voter ->

@@ -111,7 +111,8 @@ public final class Lags {
     return heard == null ? GroupMessage.Delays.NONE : heard.delays;
   }
 
-  /// The lag of a node as the leader of an era.
+  /// Returns the lag that `node` would have as the leader of `era`: the delay of its own flush,
+  /// plus the extra delay of a deciding quorum's acknowledgements.
   public long toQuorum(long node, Era era) {
     return reportOf(node).flushNanos()
         - Quorum.of(era).decidedUpTo(voter -> -toAcknowledgement(node, voter.node()));
@@ -139,9 +140,9 @@ public final class Lags {
     return Math.max(ofLink(leader, voter), ofLink(voter, leader)) + reportOf(voter).flushNanos();
   }
 
-  /// The lag of a link, which is at least the lateness of the sender's loop, because a late loop
-  /// delays all links of its node. The pings alone may miss that for seconds, because they are sent
-  /// rarely until one of them is late.
+  /// Returns the lag of the link from one node to another. It is at least the lateness of the loop
+  /// of the node `from`, because a late loop delays all links of its node. The pings alone may miss
+  /// that for seconds, because they are sent rarely until one of them is late.
   private long ofLink(long from, long to) {
     var report = reportOf(from);
     return Math.max(report.loopNanos(), report.links().getOrDefault(to, 0L));

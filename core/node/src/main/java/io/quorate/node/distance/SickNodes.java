@@ -65,10 +65,11 @@ public final class SickNodes {
     long laggingSince = NEVER;
     long laggedAt = Long.MIN_VALUE;
 
-    /// Why the node is slow; null if it is not slow.
+    /// Why the tracked node is slow; null if it is not slow.
     @Nullable Cause cause;
 
-    /// When the node was last slow, and how often it has been so in a row.
+    /// The time at which the tracked node was last slow, and the number of its slow periods in a
+    /// row.
     long slowAt;
 
     int bouts;

@@ -101,7 +101,7 @@ public sealed interface GroupMessage {
   ///
   /// @param isFull whether only its reserve is left
   /// @param delayNanos how long it has recently taken to answer; 0 unless that was long
-  /// @param missingBytes what a full disk lacks of its reserve
+  /// @param missingBytes how much free space a full disk needs to have its whole reserve again
   /// @param isOutOfService whether the node has stopped following `default`
   record DiskState(boolean isFull, long delayNanos, long missingBytes, boolean isOutOfService)
       implements OfNode {
@@ -134,13 +134,15 @@ public sealed interface GroupMessage {
   /// Asks the leader to announce each newly decided entry at once, up to the log index `upTo`.
   record Awaiting(long upTo) implements GroupMessage {}
 
-  /// Messages for `PeerLinks`. Sent in the group `default`.
+  /// The messages with which nodes measure their links and report on them; `PeerLinks` handles
+  /// them. Sent in the group `default`.
   sealed interface OfLinks extends OfNode {}
 
   /// Measures the [backlog][Backlogs] of the links, and tests a host that may be silent.
   ///
   /// @param sentAt by the sender's clock
-  /// @param isReceiving whether data of the receiver are arriving at the sender
+  /// @param isReceiving whether the probe's sender is currently receiving data from the node that
+  ///   it probes
   record Probe(long sentAt, boolean isReceiving) implements OfLinks {}
 
   record ProbeReturned(long sentAt) implements OfLinks {}

@@ -87,7 +87,7 @@ public final class Admission {
     unreachable.add(node);
   }
 
-  /// Whether a node has answered or is unreachable.
+  /// Whether a node has welcomed or refused this node, or is unreachable.
   public boolean hasHeardFrom(long node) {
     return welcomedBy.contains(node) || refusedBy.containsKey(node) || unreachable.contains(node);
   }

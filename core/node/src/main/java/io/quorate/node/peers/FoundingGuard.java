@@ -37,8 +37,8 @@ public final class FoundingGuard {
   private @Nullable String sign;
   private @Nullable String disownedReason;
 
-  /// Whether this node is a late founder: another node of its own cluster had already begun its
-  /// first era when it welcomed this node.
+  /// Whether this node is a late founder. That is the case if, before this node began its first
+  /// era, it was welcomed by a node of its own cluster that had already begun.
   private boolean isLate;
 
   /// When the node began its first era; null if that was before the last restart, or has not
@@ -54,8 +54,9 @@ public final class FoundingGuard {
     this.log = log;
   }
 
-  /// Reads the marker file that records whether, before the last restart, another cluster was found
-  /// to expect a member at this founder's address.
+  /// Keeps this node out of service if the marker file [#FILE] exists. The file records that,
+  /// before the last restart, another cluster was found to expect a member at this founder's
+  /// address.
   public void open() {
     if (disk.list("").contains(FILE)) {
       disown(contested("another cluster expects a member at this address"));

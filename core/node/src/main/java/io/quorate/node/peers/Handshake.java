@@ -34,7 +34,8 @@ public final class Handshake {
     /// begin.
     Era era();
 
-    /// Whether the group `default` has begun here, before or after the last restart.
+    /// Whether this node's replica of `default` has a state, because it has started an era or
+    /// installed an image, before or after the last restart.
     boolean hasBegun();
 
     /// Whether this node is a founder of the cluster, which takes its ids from its command-line
@@ -49,14 +50,14 @@ public final class Handshake {
 
     KnownGroups knownGroups();
 
-    /// Takes over what another node of the cluster knows about the groups. Called before the link
-    /// to that node is used.
+    /// Merges what another node of the cluster knows about existing and deleted groups into this
+    /// node's knowledge. Called before the link to that node is used.
     void learn(KnownGroups groups);
 
     Join.Answer onJoin(Join join);
 
-    /// Whether the cluster of a hello's sender expects another node at this address. See
-    /// [FoundingGuard#isExpectedElsewhere].
+    /// Whether a hello shows that its sender's cluster expects another node at this node's address.
+    /// See [FoundingGuard#isExpectedElsewhere].
     boolean isExpectedElsewhere(Hello hello);
 
     /// Called when another node has welcomed this node.
@@ -125,7 +126,8 @@ public final class Handshake {
     return other == peers.self() || (hello == null ? 0 : hello.understands()) >= level;
   }
 
-  /// Whether another node does not support the feature level of the group.
+  /// Whether another node's last hello shows that it does not support the feature level of the
+  /// group `default`.
   boolean isOutgrown(long other) {
     var hello = hellos.get(other);
     return hello != null && hello.understands() < node.featureLevel();
@@ -208,7 +210,8 @@ public final class Handshake {
     return disks.learn(hello);
   }
 
-  /// Sends the welcomes that were waiting for the journal to become durable up to `frame`.
+  /// Sends the answers that welcome other nodes, if they were held back until the journal became
+  /// durable up to `frame`.
   public void onDurable(long frame) {
     while (!pendingWelcomes.isEmpty() && pendingWelcomes.getFirst().frame <= frame) {
       var next = pendingWelcomes.removeFirst();

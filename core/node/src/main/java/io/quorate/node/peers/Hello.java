@@ -43,8 +43,8 @@ public record Hello(
   /// @param peerUrls the sender's own addresses, so that a node that has never heard of it can
   ///   connect
   /// @param hasBegun whether it belongs to a running cluster
-  /// @param receiverDisk the data directory that the sender's directory of nodes binds to the
-  ///   receiver's id; null if none
+  /// @param receiverDisk the disk id that the sender's list of the cluster's nodes records for the
+  ///   receiver; null if it records none
   record Situation(
       List<String> peerUrls, boolean hasBegun, @Nullable DiskId receiverDisk, KnownGroups groups) {
     /// The placeholder for a hello that reports no [Situation]. Versions before 0.3.0 do not say

@@ -35,7 +35,8 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
   /// member.
   ///
   /// @param node its id
-  /// @param members some nodes of the cluster; the directory has all
+  /// @param members some nodes of the cluster; the replicated directory in `default` lists all of
+  ///   them
   public record Accepted(long node, DiskId disk, Members members, Era era) implements Answer {}
 
   /// The answer that the node cannot join yet.

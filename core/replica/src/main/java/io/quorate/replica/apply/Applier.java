@@ -168,11 +168,12 @@ public final class Applier<R> {
     room.add(entry.size());
   }
 
-  /// Takes over the decided entries that a start has found in the journal, and that are not applied
-  /// yet.
+  /// Records how far the log is decided according to the journal after a restart, so that the
+  /// decided entries that are not applied yet will be read back and applied.
   ///
   /// @param eras a list that includes the eras of these entries. The journal does not record how
-  ///   long an entry has waited, so the longest apply delay of these eras begins again
+  ///   long an entry has already waited, so the entries wait again for the longest apply delay of
+  ///   these eras
   public void onRestored(Point lastDecided, List<Era> eras) {
     long longest =
         eras.stream().mapToLong(each -> each.options().applyDelayNanos()).max().orElse(0);

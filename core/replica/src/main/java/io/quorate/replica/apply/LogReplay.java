@@ -45,7 +45,8 @@ public final class LogReplay {
     this.tail = new TailReplay(machine);
   }
 
-  /// Writes the start of a group to the journal, as if its replica had been admitted.
+  /// Writes the start of a group's first era to the journal, as a replica does once the other nodes
+  /// have admitted its node.
   public static void begin(Journal journal, int group, Era first) {
     Era.CODEC.write(first, journal.begin(group, JournalItems.ERA_START));
     journal.end();
@@ -120,7 +121,8 @@ public final class LogReplay {
     ports.work.await(done -> tail.run(List.of(entry), eras.after(entry.index() - 1), done));
   }
 
-  /// Applies a command as a further entry after the log.
+  /// Applies a command that is not in the log, as if it were one more entry at the end of the
+  /// replayed log.
   public void append(Bytes command) {
     ports.work.await(done -> tail.append(command, done));
   }

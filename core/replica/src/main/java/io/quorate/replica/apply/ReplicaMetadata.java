@@ -8,8 +8,8 @@ import io.quorate.consensus.Era;
 import io.quorate.journal.FormatException;
 import io.quorate.replica.ports.StateMachine;
 
-/// What a replica stores beside the state machine's own state: in the same atomic writes, and in
-/// images.
+/// The metadata that a replica stores with the state machine's own state. They are written in the
+/// same atomic writes as that state, and are part of its images.
 ///
 /// @param era the era of the entry after the last applied one
 /// @param windows which batches took effect
@@ -31,7 +31,7 @@ public record ReplicaMetadata(Era era, BatchWindows windows) {
             return new ReplicaMetadata(Era.CODEC.read(in), BatchWindows.CODEC.read(in));
           });
 
-  /// Decodes the metadata of a state that a replica has written.
+  /// Decodes the metadata that a replica has stored with a state.
   public static ReplicaMetadata of(StateMachine.Durable state) {
     try {
       return CODEC.decode(state.metadata());

@@ -21,7 +21,7 @@ public final class TailReplay {
   private final BooleanSupplier isOver;
   private Point applied;
 
-  /// How many commands of the next entry the state holds already.
+  /// How many commands of the next entry the state machine has already applied.
   private int appliedCommands;
 
   /// Whether the state machine has reported that it is ready for the commands of the next entry.
@@ -34,9 +34,10 @@ public final class TailReplay {
     this(machine, () -> false);
   }
 
-  /// Creates a replay that can be cut short.
+  /// Creates a replay that can stop applying commands before the end of the log.
   ///
-  /// @param isOver is asked before each command of the log. While it is true, commands are dropped
+  /// @param isOver is tested before each command of the log. While it is true, commands are skipped
+  ///   instead of applied
   public TailReplay(StateMachine<?> machine, BooleanSupplier isOver) {
     this.isOver = isOver;
     var state = machine.durableState();
@@ -69,7 +70,8 @@ public final class TailReplay {
     return applied;
   }
 
-  /// Applies the entries that the state lacks, each batch once. One run must end before the next.
+  /// Applies those of the entries that the state machine lacks, so that each batch takes effect
+  /// once. A call must have completed before the next one is made.
   ///
   /// @param era the era of all these entries
   public void run(List<Entry> entries, Era era, Runnable then) {
@@ -90,7 +92,8 @@ public final class TailReplay {
     then.run();
   }
 
-  /// Applies a command as a further entry after the log.
+  /// Applies a command that is not in the log, as if it were one more entry at the end of the
+  /// replayed log.
   public void append(Bytes command, Runnable then) {
     if (apply(List.of(command), () -> false, () -> append(command, then))) {
       finish(new Point(applied.index() + 1, applied.term()));
@@ -98,7 +101,7 @@ public final class TailReplay {
     }
   }
 
-  /// Applies the rest of the commands of the next entry.
+  /// Applies those commands of the next entry that are not applied yet.
   ///
   /// @param again if the machine is not ready, this runs once it is
   /// @return false if the machine is not ready

@@ -30,9 +30,9 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// which may have gigabytes.
   private static final int MAX_RETRIES = 15;
 
-  /// The number of times that a replica without a state sends its first request within one timeout.
-  /// It repeats the request because its node has just started, so the links to and from the source
-  /// may not be open yet.
+  /// How many times a replica without a state sends its first catch-up request, all within one
+  /// timeout. It repeats the request because its node has just started, so the links to and from
+  /// the source may not be open yet.
   private static final int FIRST_ATTEMPTS = 10;
 
   /// The number of timeouts after which an image that did not fit on the disk is requested again,
@@ -66,14 +66,14 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// The index to catch up to. Some other replica has reported the entries up to it as decided.
   private long target;
 
-  /// The index to catch up to when this replica has stopped following because of a full disk, and
-  /// the group's state has since become smaller than its own. Unlike [#target], this index is a
-  /// guess, and its entry may not exist: the replica's state may be larger only because its own
-  /// clean-up after a compaction is late.
+  /// The index to catch up to for a replica that has stopped following because of a full disk. It
+  /// is set when the group's state has become smaller than the replica's own. Unlike [#target],
+  /// this index is a guess, and its entry may not exist: the replica's state may be larger only
+  /// because its own clean-up after a compaction is late.
   private long guessedTarget;
 
-  /// The lowest index of an image that this replica accepts. The offer of an older image is
-  /// ignored, so the request for it times out.
+  /// The lowest log index that an image must have reached for this replica to accept it. The offer
+  /// of an older image is ignored, so the request for it times out.
   private long earliestImage;
 
   /// The member that is asked, as an index into `others` modulo their number.
@@ -82,7 +82,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// Whether the source has answered with entries or with an image.
   private boolean hasAnswered;
 
-  /// How often the present request was repeated.
+  /// How many times the present request for entries or image data was repeated.
   private int retries;
 
   /// The position in `others` of the member that last reported a higher index, or -1 if there is
@@ -95,7 +95,8 @@ public final class CatchUp implements ImageLimits.Receiver {
   private long request;
   private long askedAt;
 
-  /// The time and the byte count at which the present request for entries was first sent.
+  /// The time at which the present request for entries was first sent, and the total number of
+  /// bytes that had been received by then.
   private AnswerSize.Request pulled = new AnswerSize.Request(0, 0);
 
   private long deadline = Long.MAX_VALUE;
@@ -237,7 +238,7 @@ public final class CatchUp implements ImageLimits.Receiver {
         && retries > 0
         && others.contains(hint)
         && !hint.equals(source())) {
-      // The source is silent, but the member that sent the hint is active, so that member becomes
+      // The present source has stopped answering, but the member `hint` is active, so it becomes
       // the source. The whole group may be waiting for this replica, as happens under Zab, so even
       // starting a new image is better than more retries.
       pullFrom(others.indexOf(hint));
@@ -632,8 +633,8 @@ public final class CatchUp implements ImageLimits.Receiver {
     if (isStopped) {
       dropInstallation(STOPPED);
     } else if (result.state != null && replica.isOfSuccessor(result.state)) {
-      // The image is for a newer replica on this node. The node replaces this replica when it
-      // learns about the era of the image.
+      // The image comes from an era that has added a newer replica on this node, and is meant for
+      // that replica. The node replaces this replica when it learns about that era.
       pauseImages(Long.MAX_VALUE, "it is meant for a newer replica of the group on this node");
     } else if (result.state != null && result.state.applied().index() > replica.decided()) {
       state = Waiting.FOR_SWITCH;

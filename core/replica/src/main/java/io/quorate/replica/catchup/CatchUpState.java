@@ -20,7 +20,8 @@ sealed interface CatchUpState {
     /// Waits for the end of the pause after a failed transfer of an image.
     FOR_PAUSE,
 
-    /// Waits for the installed state to replace the previous one.
+    /// The replica waits for the state that was installed from an image to replace its previous
+    /// state.
     FOR_SWITCH
   }
 
@@ -33,7 +34,7 @@ sealed interface CatchUpState {
     PACE
   }
 
-  /// The download of an image.
+  /// The state in which the replica downloads an image, with the progress of that download.
   final class Download implements CatchUpState {
     final StateMachine.Installation installation;
     final ReplicaMessage.Offer offer;
@@ -42,10 +43,10 @@ sealed interface CatchUpState {
     long nextPiece;
     long storedBytes;
 
-    /// The part of [#storedBytes] that will take disk space later.
+    /// The part of [#storedBytes] that is still in memory, and will take disk space later.
     long bufferedBytes;
 
-    /// The part of [#storedBytes] that never takes disk space.
+    /// The part of [#storedBytes] that is only kept in memory, and so never takes disk space.
     long memoryOnlyBytes;
 
     /// The pieces of the image that have arrived before they can be stored, by their number.

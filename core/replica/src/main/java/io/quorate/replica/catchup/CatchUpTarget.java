@@ -8,7 +8,7 @@ import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
 import java.util.List;
 
-/// The replica that catches up.
+/// The access that [CatchUp] has to the replica that catches up.
 public interface CatchUpTarget extends ReplicaMessage.Sender {
   /// The index up to which this replica has all decided entries.
   long decided();
@@ -51,9 +51,9 @@ public interface CatchUpTarget extends ReplicaMessage.Sender {
   /// Begins to install an offered image in a new state machine, beside the present one.
   StateMachine.Installation begin(ReplicaMessage.Offer offer);
 
-  /// Whether a state is from an era in which this node has a newer replica of the group. That
-  /// replica may begin with an earlier state, so this replica must not show the later state to
-  /// clients.
+  /// Whether a received state comes from an era in which this node's member of the group is a newer
+  /// replica than this one. The newer replica may begin with an earlier state, so this replica must
+  /// not show the later state to clients.
   boolean isOfSuccessor(StateMachine.Durable state);
 
   /// Called when a received image is complete and durable. The replica must later call

@@ -25,7 +25,7 @@ public final class ImageLimits {
   /// space divided by this number.
   private static final int PIECES_IN_FREE_SPACE = 4;
 
-  /// A replica that sends images.
+  /// The access that [ImageLimits] has to a replica that sends images.
   interface Sender {
     /// Returns the number of images that this replica is taking or sending.
     int openImages();
@@ -34,7 +34,7 @@ public final class ImageLimits {
     void closeIdleImages();
   }
 
-  /// A replica that needs an image.
+  /// The callback of a replica that waits for its turn to receive an image.
   interface Receiver {
     /// Tells the replica that it may receive an image.
     void onTurn();
@@ -50,7 +50,7 @@ public final class ImageLimits {
   ///
   /// @param storedBytes what the pieces so far will take on the disk
   /// @param bufferedBytes the part of them that does not show in the disk's free space yet
-  /// @param pieceBytes the piece that is to be stored now
+  /// @param pieceBytes the size of the piece that is to be stored now
   record Progress(long storedBytes, long bufferedBytes, long pieceBytes) {
     static final Progress NONE = new Progress(0, 0, 0);
   }
@@ -72,7 +72,8 @@ public final class ImageLimits {
   /// For each replica that receives an image, the number of bytes that it still expects.
   private final Map<Receiver, Long> expected = new LinkedHashMap<>();
 
-  /// The images that did not fit on the disk, by group.
+  /// For each group whose image did not fit on the disk, the space that the image needs and the
+  /// time at which that was found.
   private final Map<Integer, Shortage> shortages = new TreeMap<>();
 
   private final Set<Sender> senders = new LinkedHashSet<>();
@@ -90,7 +91,8 @@ public final class ImageLimits {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /// Whether a sender may open another image. The sender must already count that image as open.
+  /// Whether the node's limit on open images lets a replica open one more to send it. The replica's
+  /// [Sender#openImages] must already include that image.
   boolean maySend(Sender sender) {
     senders.add(sender);
     if (openImages() > MAX_IMAGES) {

@@ -17,11 +17,12 @@ final class StoredPiece implements Runnable {
 
   StateMachine.@Nullable Durable state;
 
-  /// The stored bytes that will take disk space only later; see
+  /// The bytes of the pieces so far that are still in memory, and will take disk space later; see
   /// [StateMachine.Installation#bufferedBytes].
   long bufferedBytes;
 
-  /// The stored bytes that never take disk space; see [StateMachine.Installation#memoryOnlyBytes].
+  /// The bytes of the pieces so far that are only kept in memory, and so never take disk space; see
+  /// [StateMachine.Installation#memoryOnlyBytes].
   long memoryOnlyBytes;
 
   StoredPiece(

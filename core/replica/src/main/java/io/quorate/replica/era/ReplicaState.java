@@ -17,7 +17,8 @@ import java.util.List;
 /// | [Waiting], [Active] | [Waiting] | an image or the restored state belongs to a later era |
 /// | [Ending] | [Waiting] | that step or fetch is over |
 public sealed interface ReplicaState {
-  /// The replica has been created, but its group has not begun on this node.
+  /// The replica has been created, but has neither started the group's first era nor begun to join
+  /// a later one.
   record Created() implements ReplicaState {}
 
   /// The replica waits for its first image.

@@ -71,8 +71,8 @@ public final class CatchUpReaders {
   public void onImage(ReplicaId replica, long applied) {
     var reader = new Reader();
     reader.next = applied + 1;
-    // The limit on what the journal keeps for the replica starts above zero, because the first
-    // pieces of its image, which raise the limit, may take time.
+    // The limit on the journal bytes that are kept for this replica starts above zero. Each piece
+    // of its image raises the limit, but the first pieces may take time.
     reader.maxBytes = journal.bytesFrom(journal.recentStart());
     reader.lastRequest = clock.getAsLong();
     readers.put(replica, reader);
@@ -130,8 +130,8 @@ public final class CatchUpReaders {
     return releases;
   }
 
-  /// Whether the journal keeps nothing for any replica. A replica whose image holds all entries
-  /// needs nothing from the journal.
+  /// Whether the journal keeps no entries for replicas that catch up. A replica whose image already
+  /// includes the last entry needs nothing from the journal.
   public boolean isIdle() {
     return !isKeeping && readers.values().stream().allMatch(reader -> reader.next > index.last());
   }

@@ -15,8 +15,8 @@ public final class EntryIndex {
   private long first = 1;
   private long last;
 
-  /// The lowest index that may still be added. Entries below it were trimmed, and are not added
-  /// again.
+  /// The lowest log index that may still be added to this map. Entries below it were trimmed, and
+  /// are not added again.
   private long floor = 1;
 
   /// The lowest index that may be in the journal; `last() + 1` if there is none.

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a group that its journal items describe at the start of a node.
+/// What the journal says about one group. It is rebuilt from the group's journal items when the
+/// node starts.
 public final class JournalHistory {
   /// The directory in which a state machine is stored until an image first replaces it.
   public static final String FIRST_DIRECTORY = "1";
@@ -36,13 +37,13 @@ public final class JournalHistory {
   private long checkpointFrame = Long.MAX_VALUE;
   private String directory = FIRST_DIRECTORY;
 
-  /// Whether the journal has records of the group before any item that names their era. That is
-  /// valid only if the replica's deletion follows, because the last records of a deleted replica
-  /// can begin a segment without a checkpoint. The segments before those records are kept until the
-  /// deletion is durable.
+  /// Whether the replay has met consensus records of the group before any item that names their
+  /// era. Such records are valid only if the item that deletes the replica follows: the last
+  /// records of a deleted replica can begin a segment without a checkpoint. The segments before
+  /// those records are kept until the deletion is durable.
   private boolean awaitsDeletion;
 
-  /// A deleted replica, whose entries are still in the journal.
+  /// The log of an earlier, deleted replica of the group, whose entries are still in the journal.
   private record Former(EntryIndex index, Eras eras, long decided) {}
 
   private final List<Former> former = new ArrayList<>();
@@ -52,8 +53,8 @@ public final class JournalHistory {
   }
 
   /// Returns the initial history of a replica that is added to the group by an era after the first.
-  /// Its empty state gets a directory of its own, because data of an earlier replica may still be
-  /// on the node.
+  /// The replica's empty state machine gets a directory that is named after that era, because data
+  /// of an earlier replica may still be on the node.
   public static JournalHistory ofJoining(Function<String, Protocol> protocols, long addedIn) {
     var history = new JournalHistory(protocols);
     history.directory = "0-" + addedIn;
@@ -167,7 +168,8 @@ public final class JournalHistory {
     }
   }
 
-  /// The era in which the group was last; null if it has not begun, or is deleted.
+  /// Returns the group's latest era according to the journal; null if the journal records no era of
+  /// the group, or the group is deleted.
   ///
   /// @throws DamageException if the journal has records of the group, but not their era
   public @Nullable Era era() throws DamageException {
@@ -177,7 +179,8 @@ public final class JournalHistory {
     return era;
   }
 
-  /// The logs of the group's deleted replicas.
+  /// Returns the logs of the group's earlier replicas on this node, which are deleted but still
+  /// have items in the journal.
   public List<FormerLogs.Log> formerLogs(Journal journal, int group, Worker worker) {
     var logs = new ArrayList<FormerLogs.Log>();
     for (var each : former) {
@@ -192,7 +195,8 @@ public final class JournalHistory {
     return addedIn;
   }
 
-  /// The index of the last entry that the journal or the state proves to be decided.
+  /// Returns the index of the last entry that is known to be decided, either from the journal or
+  /// from the state machine's stored `state`.
   ///
   /// A partly applied entry counts as decided, even if no journal record says so. Otherwise the
   /// group could deadlock: this state machine cannot give an image before it has applied the rest

@@ -131,8 +131,9 @@ public final class JournalItems {
     return new Checkpoint(era, decided, directory, records, addedIn, earlier);
   }
 
-  /// The undecided entries of a checkpoint's record. Decided entries are left out: each is in the
-  /// item that decided it, and the record may hold an older entry with the same index.
+  /// Returns the undecided entries of a consensus record that is part of a checkpoint. Decided
+  /// entries are left out: each is in the journal item that decided it, and the record may hold an
+  /// older entry with the same index.
   private static List<Entry> undecided(JournalRecord record, Point decided) {
     return record.entries().stream().filter(entry -> entry.index() > decided.index()).toList();
   }

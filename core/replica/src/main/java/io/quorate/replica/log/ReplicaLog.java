@@ -54,15 +54,16 @@ public final class ReplicaLog {
   /// Whether the journal may still keep segments from before the newest checkpoint for this group.
   private boolean keepsOlder;
 
-  /// Whether the journal has a live record of the group, which means that the group has begun on
-  /// this node and is not deleted.
+  /// Whether the journal has a live record of the group, which means that this node's replica has
+  /// started an era or installed an image, and is not deleted.
   private boolean isHeld;
 
   /// Creates the replica's log from its journal history, which is empty for a new replica.
   ///
   /// @param flushBytes the state machine is flushed after this many journaled bytes, which bounds
   ///   how much a start replays
-  /// @param decided the index up to which a start knows that entries are decided
+  /// @param decided the index up to which entries are known to be decided when the replica is
+  ///   opened
   public ReplicaLog(
       Journal journal,
       int group,
@@ -202,8 +203,8 @@ public final class ReplicaLog {
 
   /// Notes that a new journal segment begins, in which the group needs a checkpoint.
   ///
-  /// @return whether the checkpoint must be written now, because items of the group wait for that
-  ///   segment
+  /// @return whether the checkpoint must be written now, because the group has unflushed items that
+  ///   will go into the new segment
   public boolean onNewSegment() {
     isCheckpointDue = isHeld;
     return lastFrame > journal.durable();
@@ -219,8 +220,8 @@ public final class ReplicaLog {
     return isCheckpointDue || keepsOlder;
   }
 
-  /// Writes everything that a start needs, except for decided entries. Older segments are then
-  /// needed only for those entries.
+  /// Writes a checkpoint: everything that the replica needs at a restart, except for decided
+  /// entries. Older segments are then needed only for those entries.
   public long writeCheckpoint(EraConsensus machine, Point decided) {
     var era = machine.era();
     var earlier = eras.all().stream().filter(each -> each.number() < era.number()).toList();
@@ -300,8 +301,8 @@ public final class ReplicaLog {
         && (!index.holds(first) || index.frameOf(first) < keepFrom)) {
       first++;
     }
-    // The index is never trimmed beyond the flushed entries, because later entries may be missing
-    // now and arrive later.
+    // The entry index is never trimmed beyond the entries that the state machine has flushed,
+    // because later entries may be missing now and arrive later.
     index.trimTo(Math.min(first, flushed + 1));
     eras.trimTo(Math.min(index.first(), flushed + 1));
     if (isCheckpointDurable()) {

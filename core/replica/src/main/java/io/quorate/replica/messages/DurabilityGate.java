@@ -35,7 +35,8 @@ public final class DurabilityGate {
     this.delivery = delivery;
   }
 
-  /// Delivers a notice once `frame` is durable, which may be now.
+  /// Delivers a notice, which is a message that promises nothing about durable state, once `frame`
+  /// is durable. That may be at once.
   public void notifyAfter(long frame, ReplicaId to, Message.Notice notice) {
     deliverAfter(frame, to, notice, notices);
   }
@@ -64,8 +65,8 @@ public final class DurabilityGate {
     actions.addLast(new HeldAction(frame, action));
   }
 
-  /// Allows no step of the consensus machine before `frame` is durable. That frame holds entries
-  /// which the next step reports to the machine as decided and durable.
+  /// Keeps the consensus machine from taking a step until `frame` is durable. This is needed when
+  /// the next step tells the machine that the entries in that frame are decided and durable.
   public void stepAfter(long frame) {
     stepFrame = frame;
   }

@@ -36,8 +36,9 @@ public sealed interface ReplicaMessage {
   record Offer(long request, long image, long era, Point at, long bytes, int maxPieces)
       implements ReplicaMessage {}
 
-  /// Asks for pieces of an image. The sender sends those that it has not sent yet, or all of them
-  /// if the request repeats the last number.
+  /// Asks for pieces of an image. The replica that has the image sends the requested pieces that it
+  /// has not sent yet. If `number` is the same as in the previous request, it also sends the
+  /// earlier ones from `number` on again.
   ///
   /// @param number of the first piece, counting from 0. The receiver has all earlier ones
   /// @param maxBytes the size that a new piece should have at most
@@ -70,7 +71,7 @@ public sealed interface ReplicaMessage {
   sealed interface OfCounting extends ReplicaMessage {
     long era();
 
-    /// The term within the era.
+    /// The consensus term, counted within the era.
     long term();
   }
 

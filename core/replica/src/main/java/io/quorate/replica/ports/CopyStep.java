@@ -33,7 +33,8 @@ public final class CopyStep<T extends @Nullable Object> implements Runnable {
     return part;
   }
 
-  /// A description of the damage; null if the part could be read.
+  /// Returns a description of the damage that this step has found in the data; null if it could
+  /// read its part of the image or snapshot.
   public @Nullable String damage() {
     return damage;
   }

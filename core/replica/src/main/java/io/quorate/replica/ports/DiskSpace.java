@@ -19,9 +19,9 @@ public final class DiskSpace implements DiskRoom {
   /// The whole reserve is at most the size of the disk divided by this number.
   private static final int MAX_PART = 4;
 
-  /// The shortest interval between two measurements. The actual interval is the time in which
-  /// writes at 1 GB/s would use up the free space down to the reserve, within the minimum and the
-  /// maximum.
+  /// The shortest interval between two measurements of the free space. The actual interval is the
+  /// time in which writes at 1 GB/s would leave only the reserve free, clamped between this minimum
+  /// and [#MAX_INTERVAL_NANOS].
   private static final long MIN_INTERVAL_NANOS = 20_000_000;
 
   private static final long MAX_INTERVAL_NANOS = 1_000_000_000;

@@ -30,7 +30,8 @@ public final class SharedBudget {
       return own + more <= Math.max(total - held, total / 1_000);
     }
 
-    /// Adds to what the part holds, or releases some of it if the number is negative.
+    /// Adds to the bytes that this group's part of the budget holds, or releases bytes if the
+    /// number is negative.
     public void add(long more) {
       own += more;
       held += more;

@@ -26,7 +26,7 @@ public interface StateMachine<R> extends AutoCloseable {
   record Durable(Point applied, Bytes metadata, int appliedCommands) {
     public static final Durable NOTHING = new Durable(Point.ORIGIN, Bytes.EMPTY);
 
-    /// A state without a partially applied entry.
+    /// Creates the description of a state in which no entry is partly applied.
     public Durable(Point applied, Bytes metadata) {
       this(applied, metadata, 0);
     }
@@ -101,9 +101,9 @@ public interface StateMachine<R> extends AutoCloseable {
   ///   returned
   @Nullable R apply(Bytes command, boolean responseNeeded);
 
-  /// An entry was applied completely, with or without commands. From now on the state may be
-  /// written as the state of `point`, together with what `metadata` returns at that time and the
-  /// number of commands applied since.
+  /// Called when the entry at `point` has been applied completely, whether or not it had commands.
+  /// From now on the state may be written to storage as the state of `point`. Such a write includes
+  /// what `metadata` returns at that time, and the number of commands applied since this call.
   void onEntryApplied(Point point, Supplier<Bytes> metadata);
 
   /// Whether all applied changes were written to the storage, durably or not. If not, [#flush] is
@@ -165,7 +165,7 @@ public interface StateMachine<R> extends AutoCloseable {
     /// later.
     long bufferedBytes();
 
-    /// How many bytes of the added pieces never take disk space.
+    /// How many bytes of the added pieces are only kept in memory, and so never take disk space.
     long memoryOnlyBytes();
 
     /// Checks that the image is complete and makes it durable. May take long, so never call it in
