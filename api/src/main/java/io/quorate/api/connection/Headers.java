@@ -41,7 +41,8 @@ public final class Headers {
   /// The greatest age of the state that a read may see, in milliseconds.
   public static final String MAX_STALENESS = "quorate-max-staleness";
 
-  /// The keys of requests that begin with [#OWN_PREFIX]. A node refuses any other such key.
+  /// All request headers that begin with [#OWN_PREFIX]. A node refuses any other header with that
+  /// prefix.
   public static final List<String> OWN_OF_REQUESTS =
       List.of(GROUP, SESSION, CONSISTENCY, MIN_REVISION, MAX_STALENESS);
 

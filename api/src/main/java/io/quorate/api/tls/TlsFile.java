@@ -192,7 +192,7 @@ public final class TlsFile {
     return Arrays.hashCode(content);
   }
 
-  /// The file's name.
+  /// Returns the file's name, for use in messages.
   @Override
   public String toString() {
     return name;

@@ -184,8 +184,8 @@ final class ConsistentCut {
     } else if (parts.size() == 1) {
       succeed();
     } else {
-      // The step `LOOK` comes first because it only reads state. It makes the barriers unnecessary
-      // if a group is already known to have changed.
+      // The step `LOOK`, in which each replica only reports its state, comes first. If it shows
+      // that a group has already changed, the read barriers are not needed.
       ifConfirmed(Step.LOOK, () -> ifConfirmed(Step.BARRIER, this::succeed));
     }
   }

@@ -126,7 +126,8 @@ public final class TenantRestores {
       return;
     }
     if (part.leases().size() + part.changes().size() > PartWriter.Size.DEFAULT.items()) {
-      // The part is refused, because applying so many items at once would hold up other groups.
+      // A part with more leases and changes than the usual limit of a part is refused, because
+      // applying so many items at once would hold up other groups.
       reply.fail(Failure.MALFORMED_REQUEST);
       return;
     }

@@ -196,8 +196,8 @@ final class TransactionCommit {
 
   private void abort() {
     if (obstacle instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
-      // The transaction is not aborted, because the node checks the call's rights again and repeats
-      // it.
+      // If the policy of users and roles has changed, the transaction is not aborted, because the
+      // node checks the call's rights again and repeats the call.
       result.onRefused(obstacle);
       return;
     }

@@ -143,9 +143,10 @@ public final class NewGroups {
     return inZone.isEmpty() ? near : inZone;
   }
 
-  /// Chooses the first leader. New groups take the voters in turn, beginning after the leader of
-  /// `default`. So the numbers of groups that the nodes lead differ by at most one. A difference of
-  /// two would cause a hand-over a few seconds later.
+  /// Chooses the first leader of a new group. The choice rotates through the voters from one new
+  /// group to the next, beginning after the leader of `default`. So the numbers of groups that the
+  /// nodes lead differ by at most one. A difference of two would cause a hand-over a few seconds
+  /// later.
   private ReplicaId firstLeader(List<ReplicaId> voters) {
     var leader = served.group().leadership().leader();
     int place = leader == null ? 0 : voters.indexOf(new ReplicaId(leader.node(), 1));

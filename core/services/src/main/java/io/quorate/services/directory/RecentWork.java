@@ -55,7 +55,7 @@ public final class RecentWork {
     return Bytes.of(report.build().toByteArray());
   }
 
-  /// Joins the reports of all nodes.
+  /// Merges all nodes' reports of their recent work into one overview.
   ///
   /// @param names the names of the groups that the caller may use
   OverviewResponse join(Map<Long, NodeProgress> byNode, Set<String> names, boolean withMoves) {

@@ -30,8 +30,8 @@ public final class TakeoverService {
   /// Whether this node should bind the addresses that a group takes over from etcd.
   public enum Due {
     NO,
-    /// The addresses belong to this node, unless the cut-over from etcd, which is now stopping
-    /// etcd, is undone.
+    /// The addresses belong to this node for now, because the cut-over from etcd is stopping etcd.
+    /// They cease to belong to it if the cut-over is undone.
     UNTIL_UNDONE,
     /// The addresses belong to this node permanently, because the group has opened for clients.
     FOR_GOOD

@@ -76,7 +76,7 @@ public final class EtcdServices {
   /// have the same limit (etcd-135).
   public static final int MESSAGE_OVERHEAD = 512 << 10;
 
-  /// The services with supported methods.
+  /// The descriptors of the gRPC services of which Quorate supports methods.
   public static final List<ServiceDescriptor> SERVICES =
       List.of(
           KVGrpc.getServiceDescriptor(),

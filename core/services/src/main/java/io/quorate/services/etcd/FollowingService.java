@@ -74,8 +74,8 @@ final class FollowingService {
         served.replyTo(reply));
   }
 
-  /// Proposes a part of the data that is copied from etcd. A part without new data needs no space,
-  /// so that a group at its quota can still be compacted.
+  /// Proposes one part of the data that a migration copies from etcd. A part without changes of
+  /// keys costs no quota, so that a group at its quota can still be compacted.
   private void feed(Rpc.Metadata metadata, MoveStepRequest request, Rpc.Reply reply) {
     var step = Bytes.of(request.getStep().toByteArray());
     try {

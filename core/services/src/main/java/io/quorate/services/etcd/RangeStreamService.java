@@ -165,7 +165,8 @@ final class RangeStreamService {
       switch (outcome) {
         case PartOutcome.Failed(var why) -> this.fail(why);
         case RangePart part when !over -> {
-          // If the client is not ready, the part is dropped and read again later.
+          // If the client is not ready for more responses, this part of the range is dropped, and
+          // is read again later.
           waiting = !responses.isReady();
           if (!waiting) {
             take(asked, part);

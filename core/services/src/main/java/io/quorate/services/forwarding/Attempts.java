@@ -27,7 +27,8 @@ final class Attempts implements Call.Receiver {
   /// No call is forwarded on a connection on which this many bytes wait to be sent.
   private static final long MAX_BACKLOG_BYTES = 32 << 20;
 
-  /// Takes the answers of the serving node.
+  /// Receives the messages that the serving node sends about the forwarded call, or the call's
+  /// failure.
   interface Listener {
     /// Receives a message from the serving node. No message follows a [Message.End].
     void onMessage(Message message);
@@ -48,12 +49,14 @@ final class Attempts implements Call.Receiver {
   private final ReplicaHints hints;
   private final Message.Open open;
 
-  /// The node that each group's next call tries first.
+  /// The node to which the next forwarded call of a group is sent first, by the group's number. It
+  /// is the leader that a serving node has last named.
   private final Map<Integer, Long> preferred;
 
   private final List<Long> tried = new ArrayList<>();
 
-  /// The serving node, followed by the voters that were not tried.
+  /// The node of the current attempt, followed by the nodes that have not been tried yet. The hint
+  /// to the client names them in this order.
   private final List<Long> candidates = new ArrayList<>();
 
   private @Nullable Listener listener;
@@ -114,9 +117,9 @@ final class Attempts implements Call.Receiver {
     fail(lastRefusal);
   }
 
-  /// Across regions, puts the nearest replica first, even if it is a learner. That replica answers
-  /// weakly consistent reads itself, and the path through it to the leader is hardly longer than
-  /// the direct one.
+  /// In a cluster that spans regions, puts the nearest replica first among the nodes to try, even
+  /// if it is a learner. That replica answers weakly consistent reads itself, and the path through
+  /// it to the leader is hardly longer than the direct one.
   private void putNearestFirst(List<Long> nodes) {
     var distances = node.distances();
     if (!distances.hasFar()) {

@@ -20,7 +20,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
   /// node.
   private boolean isServed;
 
-  /// What the client has sent before a node has taken the stream.
+  /// The client's messages that are held back until a serving node has accepted the stream.
   private final ArrayDeque<Message> early = new ArrayDeque<>(2);
 
   private boolean hasResponded;
@@ -29,7 +29,8 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
   /// may send without asking.
   private long usedBytes;
 
-  /// The size of the responses that wait at the serving node for a grant.
+  /// The total size of the responses that wait at the serving node until this node grants credit
+  /// for them.
   private long wantedBytes;
 
   /// The bytes reserved in the caller's account for responses that the serving node may send, but

@@ -41,7 +41,7 @@ public final class Forwarder {
     this.learnersOf = learnersOf;
   }
 
-  /// Ends the streams that are open now.
+  /// Fails the forwarded streams that are open now with the given error.
   public void endStreams(RpcError why) {
     List.copyOf(streams).forEach(stream -> stream.end(why));
   }

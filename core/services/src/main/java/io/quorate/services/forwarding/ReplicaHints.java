@@ -40,7 +40,8 @@ public final class ReplicaHints {
   /// The protobuf tag of the header: field 1, length-delimited.
   private static final int HEADER_TAG = 1 << 3 | 2;
 
-  /// A response in two parts, so that its body is not copied.
+  /// A response that is split into its rewritten header (`head`, empty if nothing was changed) and
+  /// the rest, so that the rest is not copied.
   record Response(Bytes head, Bytes body) {}
 
   private final ClusterView ofDefault;

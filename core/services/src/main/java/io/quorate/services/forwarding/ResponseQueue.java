@@ -15,11 +15,11 @@ import java.util.List;
 /// A response is sent when the forwarding node has granted its bytes. That node grants a little in
 /// advance, and the rest when its client reads and its own account has room.
 final class ResponseQueue {
-  /// The bytes that a stream may send without asking.
+  /// The bytes of responses that a stream may send without asking the forwarding node for credit.
   static final int STREAM_CREDIT_BYTES = 16 << 10;
 
-  /// The bytes that a unary call may send without asking. The forwarding node never refuses a
-  /// response up to this size.
+  /// The size of the response that a unary call may send without asking the forwarding node for
+  /// credit. That node never refuses a response up to this size.
   static final int UNARY_CREDIT_BYTES = 64 << 10;
 
   /// A stream is not ready while this many bytes of its responses wait.

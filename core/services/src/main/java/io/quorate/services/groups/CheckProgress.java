@@ -29,7 +29,7 @@ public final class CheckProgress {
     return next;
   }
 
-  /// When the last check ended, by the node's clock.
+  /// The time at which the last corruption check ended, by the node's clock.
   public OptionalLong endedAt() {
     return endedAt;
   }

@@ -13,6 +13,7 @@ public sealed interface GroupLocation {
 
   record Deleted() implements GroupLocation {}
 
-  /// The group may be newer than this node's directory.
+  /// The group's number is above the last one in this node's directory, so the group may have been
+  /// created without this node knowing it yet.
   record NotYetKnown() implements GroupLocation {}
 }

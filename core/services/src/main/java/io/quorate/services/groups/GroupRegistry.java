@@ -248,7 +248,7 @@ public final class GroupRegistry {
             });
   }
 
-  /// Opens the replica that the confirmed era of a group names.
+  /// Opens this node's replica of a group, if the group's confirmed era assigns one to this node.
   ///
   /// A node has one replica of a group at a time. A newer one waits until the older one is deleted.
   ///

@@ -26,7 +26,8 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   /// The stores of groups that are not served yet, by number.
   private final Map<Integer, KvStore> unserved = new TreeMap<>();
 
-  /// Creates stores in which all other groups together may cache as much as the group `default`.
+  /// Creates the stores of a node. The groups other than `default` together may cache as much as
+  /// `default` does.
   public KvStores(
       StorePorts ports,
       GroupEngines ofOthers,
@@ -88,7 +89,8 @@ public final class KvStores implements Node.StateMachines<Outcome> {
     ofOthers.erase(from, to, done);
   }
 
-  /// Hands the store of a group over to its services.
+  /// Returns the store of a group to the caller that starts the group's services, and removes it
+  /// from the stores that wait for their services.
   public KvStore take(int group) {
     var store = unserved(group);
     forget(group);

@@ -37,7 +37,7 @@ public final class LeaderlessStreams {
   /// null while its stream is being opened.
   private final Map<StreamRpc.Responses, StreamRpc.@Nullable Requests> all = new LinkedHashMap<>();
 
-  /// The streams that read only this replica's present state.
+  /// The open streams that read only this replica's present state, and so work without a quorum.
   private final Set<StreamRpc.Responses> local = new LinkedHashSet<>();
 
   private final List<Consumer<RpcError>> endListeners = new ArrayList<>();
@@ -146,7 +146,8 @@ public final class LeaderlessStreams {
     return end;
   }
 
-  /// Ends the streams that are open now. The node may serve new ones later.
+  /// Fails the streams that are open now with the given error. Unlike [#endAll], this still lets
+  /// the node serve new streams later.
   public void endOpen(RpcError why) {
     endOpen(why, _ -> true);
   }

@@ -16,7 +16,7 @@ public final class PartOrder {
   private final Scheduler node;
   private final LongSupplier appliedParts;
 
-  /// The action that proposes each waiting part, by the part's index.
+  /// The actions that propose the waiting parts of the restore, by the index of the part.
   private final TreeMap<Long, Runnable> waiting = new TreeMap<>();
 
   private long proposedParts;
@@ -27,7 +27,8 @@ public final class PartOrder {
     this.appliedParts = appliedParts;
   }
 
-  /// Makes each later part wait until its predecessor is applied, not just proposed.
+  /// From now on, makes each part of the restore wait until its predecessor is applied, not just
+  /// proposed.
   public void forbidOverlap() {
     mayOverlap = false;
   }
@@ -50,7 +51,8 @@ public final class PartOrder {
     }
   }
 
-  /// Proposes the parts whose predecessors were proposed here, or are applied.
+  /// Proposes, in order, each waiting part of the restore whose predecessor is applied or, unless
+  /// [#forbidOverlap] was called, has been proposed at this node.
   void release() {
     while (!waiting.isEmpty()
         && waiting.firstKey()

@@ -131,7 +131,7 @@ public final class ServedGroup {
     return checkProgress;
   }
 
-  /// Logs something about the group.
+  /// Writes a line about this group to the node's log.
   public void log(String text) {
     node.log(GroupEntry.logLine(name, text));
   }
@@ -235,8 +235,8 @@ public final class ServedGroup {
     return quota;
   }
 
-  /// Raises the terms that clients see, so that they lie above the terms of the groups that this
-  /// group has replaced. `eras` is the number of eras that those groups have had.
+  /// Raises the terms that clients see above all terms of the groups that this group has replaced.
+  /// `eras` is the number of eras that those replaced groups have had.
   public void continueTermsAfter(int eras) {
     termsBefore = (long) eras << Integer.SIZE;
   }
@@ -317,8 +317,8 @@ public final class ServedGroup {
         rpcs.refuseWhile(name, this::refusal);
         floor.delay(name, rpcs);
       } else if (rpcs.streams().containsKey(name)) {
-        // The only streams that are served while the group follows an etcd are backups, and a
-        // corrupt replica must refuse those.
+        // Of the methods that are served while the group follows an etcd, only backups are streams.
+        // A corrupt replica must refuse backups.
         rpcs.refuseWhile(name, () -> isCorrupt() ? CORRUPT : null);
       }
     }
@@ -438,9 +438,9 @@ public final class ServedGroup {
             call::onFailure);
   }
 
-  /// Runs `then` if this replica is available, and otherwise fails the call. If the replica is
-  /// still waiting for the node to catch up with `default` after its start, the check waits for
-  /// that first.
+  /// Runs `then` if this replica is available, and otherwise fails the call. After the node's
+  /// start, a replica may have to wait until the node has caught up with `default`. The check is
+  /// then made after that wait.
   private void whenFit(Callback<?> call, Runnable then) {
     if (group.awaitsDefault()) {
       whenConfirmed(call, () -> whenFit(call, then));

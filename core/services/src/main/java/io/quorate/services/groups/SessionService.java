@@ -185,7 +185,8 @@ public final class SessionService {
 
   private void acknowledge(Rpc.Metadata metadata, AcknowledgeRequest request, Rpc.Reply reply) {
     long upTo = request.getAcknowledged();
-    // An acknowledgement has no sequence number of its own, so it passes the lowest valid one.
+    // An acknowledgement has no sequence number of its own, so it is given the lowest valid one:
+    // the number after the acknowledged one.
     var sequence = sequence(request.getSession(), upTo + 1, upTo, reply);
     if (sequence != null) {
       propose(

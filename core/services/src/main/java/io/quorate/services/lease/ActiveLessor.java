@@ -223,7 +223,8 @@ final class ActiveLessor {
 
   void onRequest(
       boolean renew, long id, Authority authority, Consumer<@Nullable LeaseState> answer) {
-    // A renewal that will be refused must not delay the expiry.
+    // A pending renewal delays the lease's expiry. So it is counted only if the caller may renew
+    // the lease.
     var known =
         renew && store.authorizer().refusalToRenew(id, authority) == null ? leases.get(id) : null;
     if (known != null) {
@@ -365,9 +366,9 @@ final class ActiveLessor {
     }
   }
 
-  /// Proposes the expiry of a lease. Each lease gets a command of its own. If a transaction had
-  /// locked one of several leases, the effect on the others would depend on what each replica has
-  /// in memory.
+  /// Proposes the expiry of a lease. Each lease gets a command of its own. If one command expired
+  /// several leases, and a transaction had locked one of them, the effect on the others would
+  /// depend on what each replica has in memory.
   private void propose(Lease lease) {
     expiriesInFlight++;
     var expiry = LeaseExpiry.CODEC.encode(new LeaseExpiry(lessorship.number(), List.of(lease.id)));

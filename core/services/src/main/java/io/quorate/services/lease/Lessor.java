@@ -105,8 +105,8 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
     if (ownLeadership == null) {
       return;
     } else if (store.following().phase().isClosed()) {
-      // While the group follows an etcd, that etcd expires the leases. Each lease gets its full TTL
-      // when the group opens for clients.
+      // While the group follows a running etcd during a migration, that etcd expires the leases.
+      // Each lease gets its full TTL when the group opens for clients.
       end();
       return;
     } else if (active != null && active.isCurrent()) {

@@ -52,7 +52,8 @@ final class JoinService implements Join.Handler {
 
   private boolean isBusy;
 
-  /// Why the last step of a join has failed, and for which data directory.
+  /// The reason why the last step of a join has failed, with the data directory of the node that
+  /// asked to join.
   private @Nullable Setback setback;
 
   private record Setback(DiskId disk, String reason) {}
@@ -154,8 +155,9 @@ final class JoinService implements Join.Handler {
             .formatted(name, name, isHere ? "" : " --peer-urls " + String.join(",", urls), whyNot));
   }
 
-  /// Runs a step of an automatic join. It checks the trust in peers again, because a node that lags
-  /// learns only within [Planner#consider] that authentication is on.
+  /// Proposes the change of members that an automatic join needs. It first checks again whether
+  /// peers are trusted, because a node that lags learns only within [Planner#consider] that
+  /// authentication is on.
   private Join.Answer automatically(Join join, BiConsumer<QuorumCheck, Planner.Result> change) {
     return step(
         join,
@@ -171,7 +173,8 @@ final class JoinService implements Join.Handler {
                 }));
   }
 
-  /// Whether an empty node has asked at the address of a member, whose data are therefore lost.
+  /// Whether an empty node has asked to join at the address of this member, which shows that the
+  /// member's data are lost.
   boolean hasOtherDisk(long member) {
     return withOtherDisk.contains(member);
   }
@@ -230,7 +233,8 @@ final class JoinService implements Join.Handler {
 
     @Override
     public void onFailure(RpcError error) {
-      // These errors mean that another node has made the change first.
+      // The three errors below mean that another node has already made the change of members that
+      // this join needs.
       boolean isRace =
           Stream.of(Failure.MEMBER_EXISTS, Failure.PEER_URL_EXISTS, Failure.MEMBER_NOT_FOUND)
               .anyMatch(error::is);

@@ -151,9 +151,9 @@ final class MembersService {
     }
   }
 
-  /// Whether a node is the successor of an unfinished replacement. Such a node is silent while it
-  /// starts again with its new id. So it counts as lost only if the request names that id, or if
-  /// another data directory has asked for its place.
+  /// Whether a node is the new member in an unfinished replacement. Such a node does not answer
+  /// while it restarts with its new id. So while it is silent, it counts as lost only if the
+  /// request names that id, or if another data directory has asked for its place.
   private boolean isUnderWay(NodeEntry entry, String named, QuorumCheck check) {
     var seat = seatOf(entry, check);
     if (seat.formerName().isEmpty() || !seat.hasJoined()) {

@@ -16,7 +16,7 @@ record Objection(Failure failure, String reason) {
     reply.fail(failure);
   }
 
-  /// Fails a call of Quorate's own API.
+  /// Fails a call of Quorate's own API with this objection's reason as the error text.
   void sendTo(Rpc.Reply reply) {
     reply.fail(Failure.WRONG_STATE, "quorate: " + reason);
   }

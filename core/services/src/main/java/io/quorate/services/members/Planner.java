@@ -29,9 +29,10 @@ final class Planner {
   /// How long a call waits for its change to finish.
   private static final long PATIENCE_NANOS = 30_000_000_000L;
 
-  /// Takes the outcome of a change.
+  /// The callback that receives the outcome of a request to change the plan.
   interface Result {
-    /// The client that requests the change, or the node itself.
+    /// Returns the caller on whose behalf the plan is changed: the client that has requested the
+    /// change, or the node itself.
     Caller caller();
 
     /// Called when the change has become part of the plan.

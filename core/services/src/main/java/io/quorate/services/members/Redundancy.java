@@ -177,7 +177,8 @@ public final class Redundancy {
     });
   }
 
-  /// Describes the first group that is at risk.
+  /// Returns a message that says which voters the first group that matches `isAtRisk` lacks or
+  /// cannot count on; empty if no group matches.
   private Optional<String> findGroup(Margin margin, BiPredicate<Integer, Era> isAtRisk) {
     return eras.get().entrySet().stream()
         .filter(each -> isAtRisk.test(each.getKey(), each.getValue()))

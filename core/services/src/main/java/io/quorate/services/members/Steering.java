@@ -45,8 +45,8 @@ final class Steering {
   /// up.
   private static final int MAX_MOVING = 8;
 
-  /// After this time, a group stops counting toward `MAX_MOVING`, so that a slow group does not
-  /// block the others.
+  /// A group whose members have been changing for this long no longer counts toward `MAX_MOVING`,
+  /// so that a slow group does not block the others.
   private static final long TURN_NANOS = 10_000_000_000L;
 
   /// The time within which a continuous backup that keeps up has read an entry.
@@ -83,7 +83,8 @@ final class Steering {
 
   private boolean isConfirming;
 
-  /// A value that changes whenever a group gets a new voter.
+  /// A sum over the confirmed voters of the groups, which changes whenever a group gets a new
+  /// voter. It serves to detect that event.
   private long newVoters;
 
   private long keepsJournalsUntil = Long.MIN_VALUE;

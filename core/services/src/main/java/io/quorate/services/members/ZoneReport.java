@@ -23,7 +23,8 @@ final class ZoneReport {
   /// Why a group that has reached its plan does not meet its zone settings; empty if it meets all
   /// of them.
   ///
-  /// @param replicas the number of voters that the group should have; 0 if it has none of its own
+  /// @param replicas the number of voters that the group should have; 0 if no number is configured
+  ///   for the group
   static Optional<String> unmet(ClusterPlan plan, int group, Zoning zoning, int replicas) {
     if (zoning.equals(Zoning.NONE)) {
       return Optional.empty();

@@ -8,9 +8,11 @@ public final class Cut {
     LOOK,
     /// Asks the replica to report its state after a read barrier.
     BARRIER,
-    /// Takes a snapshot, unless the replica holds one and has not changed since.
+    /// Asks the replica to take a snapshot, unless it already holds one and has not changed since
+    /// it took that one.
     TAKE,
-    /// Asks the replica to send its snapshot instead of a report. This is the last step.
+    /// Asks the replica to send its snapshot instead of a report of its state. No further step of
+    /// the backup follows for this group.
     SEND
   }
 
@@ -21,7 +23,7 @@ public final class Cut {
     /// taken none.
     CHANGED,
     PREPARED,
-    /// The barrier has failed.
+    /// The replica's read barrier has failed.
     LEADERLESS,
     /// The replica has stopped, or its node does not answer. This group's part of the backup is
     /// useless from now on.
@@ -30,7 +32,7 @@ public final class Cut {
 
   public record Request(int group, Step step) {}
 
-  /// The state of a replica after a step.
+  /// A replica's answer to a [Step]: its state and its revision after that step.
   public record Report(State state, long revision) {
     public static final Report LOST = new Report(State.LOST, 0);
   }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /// @param <Q> the request
 /// @param <A> the answer
 public record NodeMethod<Q, A>(String name, Codec<Q> request, Codec<A> answer) {
-  /// Serves a well-formed request.
+  /// The handler of this method on the called node. It gets only requests that could be decoded.
   public interface Handler<Q, A> {
     /// Handles one decoded request of another node.
     ///

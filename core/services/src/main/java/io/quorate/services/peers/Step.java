@@ -14,10 +14,11 @@ import java.util.List;
 /// One step of a transaction across groups, in one group. A node with a replica of that group
 /// executes the step. Each step may be executed any number of times.
 public sealed interface Step {
-  /// Proposes an encoded command.
+  /// Proposes an encoded command in the participating group.
   record Propose(Bytes command) implements Step {}
 
-  /// Proposes a command until it meets no lock.
+  /// Proposes a command in the participating group, and repeats it until it meets no lock of a
+  /// transaction.
   record ProposeUnlocked(Bytes command) implements Step {}
 
   /// Proposes a command again and again until it meets no lock, but only while the transaction
@@ -27,11 +28,13 @@ public sealed interface Step {
   /// Waits until the claims that other requests now have on the given keys have ended.
   record AwaitClaims(Footprint keys) implements Step {}
 
-  /// Confirms after a barrier that no read key has changed or is locked.
+  /// Confirms, after a read barrier, that none of the keys that the transaction has read has
+  /// changed or is locked.
   record Confirm(List<SeenRange> reads) implements Step {}
 
-  /// Has the coordinator settle a transaction. Once it is decided, the answer is the position of
-  /// the prepare that a participant has to commit; 0 for none.
+  /// Has the coordinator settle a transaction, that is, record an abort unless it has already
+  /// decided. Once the transaction is decided, the answer is the log position of the prepare that
+  /// the given participant has to commit; 0 for none.
   record Settle(TransactionId id, long acknowledged, int participant) implements Step {}
 
   /// Asks a participant, after a read barrier, which of the given prepares it still holds. The
@@ -53,10 +56,11 @@ public sealed interface Step {
   /// What a transaction holds in a group. The names are sent between nodes.
   enum Holds {
     NOTHING,
-    /// The transaction holds nothing, and other requests have claimed some of its keys.
+    /// The transaction holds no locks in the group, and requests that wait for locks have claimed
+    /// some of its keys.
     NOTHING_BESIDE_CLAIMS,
     SOME_LOCKS,
-    /// The transaction holds a reservation of all keys of its part in the group.
+    /// The transaction has reserved all keys that it uses in this group.
     RESERVATION;
 
     public boolean hasLocks() {

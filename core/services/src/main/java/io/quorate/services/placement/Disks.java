@@ -16,12 +16,14 @@ final class Disks {
   private final Map<Long, NodeReport.Space> spaces = new TreeMap<>();
   private final Map<Integer, Long> sizes = new TreeMap<>();
 
-  /// The size of each node's replicas now, and by the plan.
+  /// The total size of each node's replicas, by node id: `present` as the node has reported it, and
+  /// `planned` as the plan would make it.
   private final Map<Long, Long> present = new TreeMap<>();
 
   private final Map<Long, Long> planned = new TreeMap<>();
 
-  /// The size of the replicas that each node has yet to get.
+  /// For each node, the total size of the groups in which it is planned to vote, but is no voter of
+  /// the confirmed era yet.
   private final Map<Long, Long> coming = new TreeMap<>();
 
   /// Computes the sizes of the groups and the planned use of each disk.
@@ -68,7 +70,8 @@ final class Disks {
     }
   }
 
-  /// Whether a node has room for a group, beside the other replicas that it will get.
+  /// Whether a node's disk has room for a replica of a group, in addition to the other replicas
+  /// that the node is planned to get.
   boolean fits(int group, long node) {
     var space = spaces.get(node);
     return space == null

@@ -86,7 +86,9 @@ public final class NodeLoads {
     return eligible;
   }
 
-  /// The eligible node that best complements some voters, among the nodes that pass a test.
+  /// Chooses a node for a further voter of a group, among the eligible nodes that pass `test`. It
+  /// takes the node that best meets the group's zone settings, given the voters `beside`. Ties go
+  /// to the zone with the fewest of those voters, and then to the node with the lowest load.
   Optional<Long> best(Collection<Long> beside, Zoning zoning, Predicate<Long> test) {
     var byFit = Comparator.<Long>comparingInt(node -> -fitOf(node, beside, zoning));
     return eligible.stream().filter(test).min(byFit.thenComparing(byCrowding(beside)));

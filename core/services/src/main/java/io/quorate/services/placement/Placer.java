@@ -141,8 +141,8 @@ public final class Placer {
       // The loop body is empty, because `addBest` adds the voter.
     }
     boolean isShort = next.size() < wanted;
-    // If there are too few substitutes, present voters stay. Only a voter whose node leaves the
-    // cluster is dropped without a substitute.
+    // If too few other nodes can take over, voters that should be replaced keep their vote. Only a
+    // voter whose node leaves the cluster is dropped without a substitute.
     present.stream()
         .filter(node -> plan.isMember(node) && !next.contains(node))
         .sorted(Comparator.comparing(view.down::contains))
@@ -294,7 +294,8 @@ public final class Placer {
     return Reason.of(Kind.REPLICAS);
   }
 
-  /// Why a group gets no further voter; null if its zones simply have too few nodes.
+  /// Returns the reason why no further voter can be added to a group; null if the group's zones
+  /// simply have too few nodes.
   private @Nullable Reason obstacle(int group, Set<Long> present) {
     Predicate<Long> isUnused = node -> admits(group, node) && !present.contains(node);
     if (loads.eligible().stream().anyMatch(isUnused) || present.stream().anyMatch(this::isFull)) {

@@ -85,7 +85,8 @@ public final class PlacerTask {
 
   private long surveysAt;
 
-  /// Since when the disks have been uneven; `Long.MAX_VALUE` if they are not.
+  /// The time since which the placer has found the use of the nodes' disks uneven; `Long.MAX_VALUE`
+  /// if it is not.
   private long unevenSince = Long.MAX_VALUE;
 
   /// Since when this leader has seen each member without a zone.
@@ -95,7 +96,7 @@ public final class PlacerTask {
   /// move.
   private @Nullable Situation atRest;
 
-  /// Whether a survey or a proposal is under way.
+  /// Whether this task is collecting the nodes' reports, or has a proposal in flight.
   private boolean isBusy;
 
   /// Creates the task that runs the placer on this node.

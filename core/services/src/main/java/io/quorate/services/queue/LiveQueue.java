@@ -27,7 +27,7 @@ final class LiveQueue implements EventSink {
   /// followed, because it would need too much memory.
   private static final int MAX_KEYS = 10_000;
 
-  /// A call that waits until its key has a certain place.
+  /// A call that waits in the queue, and is notified when the place of its key may have changed.
   interface Waiter {
     /// Called when the place of the waiter's key in the queue may have changed.
     void onChange();
@@ -37,7 +37,8 @@ final class LiveQueue implements EventSink {
   }
 
   enum Place {
-    /// This node has not applied the creation of the key yet.
+    /// The key's place is not known yet, because this copy of the queue has not reached the
+    /// revision that created the key.
     UNKNOWN,
     MISSING,
     WAITING,
@@ -64,7 +65,7 @@ final class LiveQueue implements EventSink {
   /// The waiting calls, by the create revisions of their keys.
   private final TreeMap<Long, Set<Waiter>> waiters = new TreeMap<>();
 
-  /// The revision at which the keys were read; 0 until they are read.
+  /// The revision at which the queue's keys were read from the store; 0 until they are read.
   private long revision;
 
   private @Nullable Watcher watcher;
@@ -116,7 +117,8 @@ final class LiveQueue implements EventSink {
     }
   }
 
-  /// The revision for which the places are valid, once the keys have been read.
+  /// Returns the revision of the store that this copy of the queue reflects, once the queue's keys
+  /// have been read.
   long revision() {
     return revision;
   }
@@ -145,8 +147,8 @@ final class LiveQueue implements EventSink {
     }
   }
 
-  /// Stops following the queue, unless a call has waited in it since the previous call of this
-  /// method.
+  /// Stops keeping this copy of the queue up to date, unless a call has waited in the queue since
+  /// the previous call of this method.
   void endIfUnused() {
     if (!isUsed && waiters.isEmpty()) {
       end();

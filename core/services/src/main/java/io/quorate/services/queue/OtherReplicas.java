@@ -4,7 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.node.requests.Callback;
 import io.quorate.store.etcd.request.Outcome;
 
-/// Reaches a group whose replica on this node no longer serves it.
+/// Proposes commands through the replicas on other nodes, for a group that this node's replica no
+/// longer serves.
 public interface OtherReplicas {
   /// Proposes an encoded command at a voter of the group.
   ///

@@ -159,7 +159,7 @@ final class OwnerQueue {
     private ByteString key = ByteString.EMPTY;
     private ResponseHeader entered = ResponseHeader.getDefaultInstance();
 
-    /// The create revision of the key.
+    /// The create revision of this call's key in the queue.
     private long created;
 
     /// The revision at which this call wrote the key; 0 if it did not.

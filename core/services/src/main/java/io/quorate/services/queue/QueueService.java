@@ -114,8 +114,8 @@ final class QueueService {
     long wait = nanos(request.getWaitMillis());
     var place = new Place(request.getKey(), request.getCreated(), request.getRange(), wait, reply);
     if (wait == 0) {
-      // Without a time to wait, the queue is read directly and no `LiveQueue` is used, because this
-      // node may not have the key yet.
+      // If the request allows no time to wait, the queue is read directly and no `LiveQueue` is
+      // used, because this node may not have the call's key yet.
       place.read(true);
     } else {
       place.follow();
@@ -126,7 +126,7 @@ final class QueueService {
     return Math.clamp(waitMillis, 0, MAX_WAIT_MILLIS) * MILLISECOND;
   }
 
-  /// The place of a key in its queue, during one call.
+  /// One call that waits for its key to become the first in a queue.
   private final class Place implements LiveQueue.Waiter {
     private final ByteString key;
     private final Bytes keyBytes;

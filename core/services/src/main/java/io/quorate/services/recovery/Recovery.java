@@ -59,8 +59,8 @@ final class Recovery {
   private final RestoreCalls restore;
   private final RecoverGroupResponse.Builder response = RecoverGroupResponse.newBuilder();
 
-  /// The applied index of the surviving replica. The transactions that are ended and the snapshot
-  /// must both come from this index.
+  /// The applied index of the surviving replica. The open transactions that the recovery ends, and
+  /// the snapshot that it restores, must both come from the state at this index.
   private final long applied;
 
   /// The parts of the restored data that wait to be sent to the new group.
@@ -151,7 +151,8 @@ final class Recovery {
             .toList());
   }
 
-  /// Fails the call unless the group still lacks a quorum, and its replica is unchanged.
+  /// Returns whether the recovery may continue. It fails the call if the group is deleted or has a
+  /// quorum again, or if the surviving replica has applied further entries during the recovery.
   private boolean mayContinue(Census census) {
     if (confirmed(survivor.number()) == null) {
       fail(RpcError.of(Failure.REPLACED_MEANWHILE));

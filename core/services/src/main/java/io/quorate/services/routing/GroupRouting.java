@@ -133,8 +133,8 @@ public final class GroupRouting {
         var rpc = services.rpcs().streams().get(method.name());
         return Objects.requireNonNull(rpc).open(metadata, responses);
       }
-      // The stream fails in any case. But `find` makes this node catch up, so that a group that
-      // exists is open here when the client tries again.
+      // The stream fails whether or not the group is found. `find` is called because it makes this
+      // node catch up, so that a group that exists is open here when the client tries again.
       find(metadata, responses::fail, _ -> responses.fail(Failure.GROUP_JUST_STARTED));
       return IgnoredRequests.INSTANCE;
     };

@@ -36,7 +36,8 @@ public final class ApiMethod<Q> {
     void handle(S service, Rpc.Metadata metadata, Q request, Rpc.Reply reply);
   }
 
-  /// A [Handler] that also gets the encoded request, to propose it as it is.
+  /// A [Handler] that also gets the request's encoded bytes, so that it can propose them without
+  /// encoding the request again.
   public interface EncodedHandler<S, Q> {
     void handle(S service, Rpc.Metadata metadata, Q request, Bytes bytes, Rpc.Reply reply);
   }
@@ -105,8 +106,8 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Lets calls reach the handler even if they require a leader and none is known. By default, such
-  /// calls fail.
+  /// Lets a call reach the handler even if its metadata require a leader (`hasleader`) and no
+  /// leader is known. By default, such a call fails.
   public ApiMethod<Q> withoutLeader() {
     heedsLeader = false;
     return this;
@@ -135,8 +136,8 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Sets how to find the group whose replica a request needs, for a method whose group is not
-  /// chosen by the call's metadata.
+  /// Sets the function that finds, from a request, the group whose replica the call needs. This is
+  /// for methods whose group is not chosen by the call's metadata.
   public ApiMethod<Q> needsReplica(Needs<Q> ofRequest) {
     needs = ofRequest;
     return this;

@@ -10,9 +10,9 @@ public final class CallTimer {
   /// The timer for calls that are not timed. It never runs.
   public static final CallTimer NONE = new CallTimer(() -> 0, SlowCalls.Thresholds.NEVER);
 
-  /// The divisor that sets how long a call runs before its phases are recorded. That time is the
-  /// lower of the slow-call thresholds, divided by this number. A phase that ends earlier is
-  /// counted as [Phase#OTHER], so that a fast call needs no array of phases.
+  /// A call's phases are recorded only once the call has run for the lower of the slow-call
+  /// thresholds divided by this number. A phase that ends earlier is counted as [Phase#OTHER], so
+  /// that a fast call needs no array of phases.
   private static final int UNRECORDED_PART = 20;
 
   /// The phases of a call. The log shows these names in lower case.

@@ -38,8 +38,8 @@ public record Demand(
     REPEATED
   }
 
-  /// A request's use of a group. The caller needs some permission in that group, even if the
-  /// request names no keys.
+  /// The keys that a request reads and writes in one group. The caller needs some permission in
+  /// that group, even if the request names no keys.
   ///
   /// @param admits whether a user's rights suffice for the group with a number
   public record Use(

@@ -14,8 +14,9 @@ public final class Gate {
   /// The amount of callers' work that one turn of the node loop may do, in the units of [Prices].
   private static final long SHARED_SLICE = 1_000;
 
-  /// The larger amount of work that one turn of the node loop may do while all calls come from one
-  /// user in one group, because no other caller needs protection then.
+  /// The amount of callers' work that one turn of the node loop may do while all calls come from
+  /// one user in one group. It is larger than the usual limit, because no other caller needs
+  /// protection then.
   private static final long LONE_SLICE = 10_000;
 
   private static final long SHARED_FOR_NANOS = 1_000_000_000;
@@ -97,8 +98,9 @@ public final class Gate {
     }
   }
 
-  /// Queues the debts of a connection, which are the calls that were [billed][#bill] without having
-  /// had a turn. They share one place in the queue, so that further debts take no memory.
+  /// Queues the next debt of a connection. A debt is the cost of a call that was [billed][#bill]
+  /// without having waited for a turn. All debts of a connection share one place in the queue, so
+  /// that further debts take no memory.
   private void awaitDebt(Charge connection) {
     Work pay =
         _ -> {

@@ -10,7 +10,7 @@ public record MethodTable<S>(List<Row<S>> rows) {
   /// A method with its handler.
   public record Row<S>(ApiMethod<?> method, Binder<S> binder) {}
 
-  /// Adds a method to an API.
+  /// Registers one method, served by an instance of `S`, in the node's [RpcMethods].
   public interface Binder<S> {
     /// Registers the method, served by `service`, in `rpcs`.
     ///

@@ -90,7 +90,7 @@ public interface Rpc {
       return new Metadata(requiresLeader, consistency, sequence, name, true, credentials, caller);
     }
 
-    /// The name of the group, even if it is the default one.
+    /// Returns the name of the call's group, which is `default` if the metadata name none.
     public String groupName() {
       return group == null ? GroupEntry.DEFAULT : group;
     }
@@ -145,7 +145,8 @@ public interface Rpc {
       complete(head.concat(body));
     }
 
-    /// Answers with a response that did not come from the store.
+    /// Answers with a generated protobuf message. This is for responses that do not come from the
+    /// store.
     default void complete(MessageLite.Builder response) {
       complete(Bytes.of(response.build().toByteArray()));
     }

@@ -33,7 +33,7 @@ public record RpcMethods(Map<String, Rpc> unary, Map<String, StreamRpc> streams)
     return unary.containsKey(method) || streams.containsKey(method);
   }
 
-  /// Makes new calls of a method fail while `reason` returns an error.
+  /// Wraps a method, so that each new call first asks `reason`, and fails if that returns an error.
   public void refuseWhile(String method, Supplier<@Nullable RpcError> reason) {
     unary.computeIfPresent(
         method,

@@ -4,8 +4,8 @@ package io.quorate.services.rpc;
 public enum Scope {
   /// The group that the call's metadata name serves the call.
   GROUP,
-  /// Like [#GROUP], the group that the call's metadata name serves the call. In addition, a node
-  /// that is out of service still answers, in the group `default`.
+  /// As with [#GROUP], the call is served by the group that its metadata name. But a node that is
+  /// out of service still answers such a call, in the group `default`.
   DIAGNOSTIC,
   /// The group `default` serves the call, whichever group the metadata name.
   CLUSTER,

@@ -17,8 +17,8 @@ public final class AutoCompactor {
   private static final long HOUR = 60 * MINUTE;
   private static final long MIN_TICK = 1_000_000;
 
-  /// The number of checks between two compactions. A failed compaction is retried at the next
-  /// check.
+  /// The number of periodic checks between two compactions, with a retention by time. A failed
+  /// compaction is retried at the next check.
   private static final int TICKS = 10;
 
   private final GroupTasks.Timer nextCheck;
@@ -27,8 +27,8 @@ public final class AutoCompactor {
   private Retention retention = Retention.EVERYTHING;
   private long tick;
 
-  /// The store's revision at each of the last periodic checks. The oldest one is as old as the
-  /// retention time.
+  /// The store's revision at each of the recent periodic checks, oldest first. The oldest entry is
+  /// as old as the retention time.
   private final ArrayDeque<Long> revisions = new ArrayDeque<>();
 
   private long ticks;

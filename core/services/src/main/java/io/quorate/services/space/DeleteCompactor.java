@@ -20,7 +20,7 @@ final class DeleteCompactor {
 
   private static final long MIN_KEPT_BYTES = 64 << 10;
 
-  /// The numbers of the groups with a proposal under way.
+  /// The numbers of the groups for which this node's proposal of a second compaction is in flight.
   private final Set<Integer> proposing = new TreeSet<>();
 
   void check(StoredGroup stored) {

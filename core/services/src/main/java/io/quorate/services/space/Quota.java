@@ -52,11 +52,13 @@ public final class Quota {
   private record Write(
       long cost, long mostBytes, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {}
 
-  /// A write that would reach the quota, unless a compaction has made room.
+  /// A write for which the quota seems to have no room. It may still be admitted, because a
+  /// compaction may have made room.
   private record Doubtful(long cost, long mostBytes, Runnable admit, Runnable refuse) {}
 
-  /// The store's compacted revision and size at the time when the group began to lack disk space,
-  /// or at its last compaction since then.
+  /// The baseline from which the growth caused by deletes is measured: the store's compacted
+  /// revision and size when the group began to lack disk space, or at its last compaction since
+  /// then.
   private record Baseline(long compacted, long countedBytes) {}
 
   final StoredGroup stored;
@@ -229,8 +231,8 @@ public final class Quota {
     }
   }
 
-  /// Proposes an admitted write. It waits if the writes under way might exceed the quota, because
-  /// only applying shows what a write stores.
+  /// Proposes a write that the quota has admitted. The write waits if the writes under way might
+  /// exceed the quota, because the size that a write stores is known only once it is applied.
   public void propose(
       Request request, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {
     propose(

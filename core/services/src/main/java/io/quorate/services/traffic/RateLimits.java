@@ -41,7 +41,7 @@ public final class RateLimits {
   private final Supplier<GroupDirectory> directory;
   private final int maxTxnOps;
 
-  /// The groups that have limits, by name.
+  /// The rate limit of each group that has one, by the group's name.
   private Map<String, RateLimit> limits = new TreeMap<>();
 
   private GroupDirectory followed = GroupDirectory.EMPTY;
@@ -56,19 +56,20 @@ public final class RateLimits {
     return !method.isRenewal() && LIMITED.stream().anyMatch(method.name()::startsWith);
   }
 
-  /// The limit of a group; null if it has none.
+  /// Returns the rate limit of the group with this name; null if it has none.
   public @Nullable RateLimit of(String group) {
     follow();
     return limits.get(group);
   }
 
-  /// The limit of the group that a caller means by a name.
+  /// Returns the rate limit of the group that a caller means by a name; null if that group has
+  /// none. For a tenant's user, `default` means the tenant's own group.
   public @Nullable RateLimit of(String named, Caller caller) {
     follow();
     return limits.isEmpty() ? null : limits.get(followed.resolve(named, caller.home()));
   }
 
-  // identity is enough, because each change makes a new directory object
+  // Comparing references is enough, because each change of the directory creates a new object.
   @SuppressWarnings("ReferenceEquality")
   private void follow() {
     if (directory.get() == followed) {

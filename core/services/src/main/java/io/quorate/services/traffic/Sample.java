@@ -70,7 +70,8 @@ final class Sample {
   private final Table addresses = new Table();
   private final Table prefixes = new Table();
 
-  /// The rows of a caller's group, user and address.
+  /// Returns the three counters that a caller's traffic is added to: those of its group, of its
+  /// user and of its address.
   List<Load> ofCaller(String group, String user, String address) {
     return List.of(
         groups.row(group, ByteString.EMPTY, true),

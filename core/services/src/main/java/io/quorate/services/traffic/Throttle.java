@@ -70,7 +70,7 @@ final class Throttle {
     this.node = node;
   }
 
-  /// The amount per second; 0 if there is no limit.
+  /// Returns the rate limit, as the amount that may pass per second; 0 if there is no limit.
   long rate() {
     return perSecond;
   }

@@ -136,7 +136,7 @@ public final class TopService {
     private final List<Rpc.Reply> calls;
     private final Sample sum = new Sample();
 
-    /// The names of the nodes that have not reported, by id.
+    /// The names of the nodes that have not reported a sample of their load, by node id.
     private final Map<Long, String> missing = new TreeMap<>();
 
     private int awaited = 1;

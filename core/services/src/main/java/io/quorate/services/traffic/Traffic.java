@@ -120,7 +120,8 @@ public final class Traffic {
     sample = next;
   }
 
-  /// Counts an allowed request for the first key that it has in each group.
+  /// Counts the traffic of an allowed request under one key in each group that it uses: the first
+  /// key that it writes there or, if it writes none, the first that it reads.
   public void countKeys(
       Caller caller,
       List<Demand.Use> uses,

@@ -53,7 +53,7 @@ public final class CorruptionCheck {
     private final Map<Long, PieceAnswer> answers = new TreeMap<>();
     private boolean isOver;
 
-    /// Creates an attempt to compare one piece.
+    /// Creates an attempt to compare the voters' hashes of one piece of the store.
     ///
     /// @param onEnd runs when the whole check has ended, or when this node cannot continue it
     Round(Piece piece, int attempt, Runnable onEnd) {

@@ -28,7 +28,8 @@ public final class SpaceReport {
   private final GroupRegistry groups;
   private final Consumer<String> info;
 
-  /// The last event of each image that arrives or waits, by the number of its group.
+  /// The latest reported event of each image (snapshot transfer) that is arriving at this node or
+  /// has to wait, by the number of its group.
   private final Map<Integer, ImageEvent> images = new TreeMap<>();
 
   /// The revisions of the deletes whose wait has been logged, by the number of their group.

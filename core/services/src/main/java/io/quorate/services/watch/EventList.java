@@ -19,11 +19,11 @@ public final class EventList extends AbstractList<Event> {
   /// The maximum overhead of encoding an event as a protobuf field: a tag and a length.
   public static final int FIELD_BYTES = 6;
 
-  /// Consecutive events of a chunk.
+  /// A *run*: consecutive events of one chunk that belong to this list.
   private static final class Run {
     final EventChunk chunk;
 
-    /// The number of packed events before this run.
+    /// The number of packed events that precede this run's events in the list.
     final int start;
 
     final int from;
@@ -52,7 +52,7 @@ public final class EventList extends AbstractList<Event> {
     this.revision = revision;
   }
 
-  /// Appends the last event of a chunk to this list.
+  /// Appends to this list the event that is currently the last one in a chunk.
   ///
   /// @return whether the list has taken another reference to the chunk for that
   boolean addLastOf(EventChunk chunk) {
@@ -68,7 +68,8 @@ public final class EventList extends AbstractList<Event> {
     return isNew;
   }
 
-  /// The chunks, each as often as [#addLastOf] has taken a reference to it.
+  /// Returns the chunks that this list refers to. A chunk appears once for each reference that
+  /// [#addLastOf] has taken to it.
   List<EventChunk> references() {
     return runs.stream().map(run -> run.chunk).toList();
   }

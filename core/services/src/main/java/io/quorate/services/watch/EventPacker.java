@@ -39,7 +39,8 @@ final class EventPacker {
 
   /// Adds an event to a watcher's list, in packed form.
   ///
-  /// @param change the number of the change. All lists get one change before any list gets the next
+  /// @param change the sequence number of the change that the event reports. A change must be added
+  ///   to all its lists before the next change is added to any list
   void pack(long change, Event event, boolean previousToo, EventList list) {
     var column = previousToo ? withPrevious : alone;
     var chunk = column.endingWith(change, event.encoded(previousToo));

@@ -26,7 +26,8 @@ final class HistoryKeeper {
   /// For how many compactions history is held at a time.
   static final int MAX_HOLDS = 100;
 
-  /// The history that is held from before one compaction.
+  /// The history as it was before one compaction, which is held for watchers that have fallen
+  /// behind.
   ///
   /// @param since the value of `seconds` at the compaction
   private record Hold(HeldHistory history, long since, HeldStates.Hold space) {

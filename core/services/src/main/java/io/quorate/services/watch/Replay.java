@@ -45,7 +45,7 @@ final class Replay implements HeldHistory.Walk {
   static final class Batch {
     final Watcher watcher;
 
-    /// The next revision for the watcher after this batch.
+    /// The revision at which the watcher continues after it has received this batch.
     long next;
 
     /// The [Lane] that a replay of the revision `next` is known to need.
@@ -60,7 +60,8 @@ final class Replay implements HeldHistory.Walk {
     /// packed.
     private @Nullable EventList packed;
 
-    /// The number of events in the batch that precede its last revision.
+    /// The number of events in this watcher's batch that belong to revisions before the batch's
+    /// last revision.
     private int earlierEvents;
 
     /// Whether the events of the batch's last revision were dropped for lack of memory or time.
@@ -70,7 +71,7 @@ final class Replay implements HeldHistory.Walk {
     private long lastRevision;
     private long bytes;
 
-    /// The size of the previous values in the last revision.
+    /// The total size of the previous values that this batch's events of its last revision carry.
     private long previousBytes;
 
     private Batch(Watcher watcher) {
@@ -90,8 +91,8 @@ final class Replay implements HeldHistory.Walk {
           && (revision > lastRevision || previousBytes < MAX_PREVIOUS_BYTES);
     }
 
-    /// Prepares the batch for an event of the given revision, and starts counting that revision if
-    /// it is new.
+    /// Prepares the batch for an event of the given revision. If the revision is new to the batch,
+    /// it becomes the batch's last revision, and counts toward the limit on revisions.
     private void enter(long revision) {
       if (revision > lastRevision) {
         lastRevision = revision;
@@ -101,8 +102,8 @@ final class Replay implements HeldHistory.Walk {
       }
     }
 
-    /// Drops the batch's events of a revision. The watcher gets that revision in another pass over
-    /// the history, in the lane `needed`.
+    /// Drops the events of the given revision from this batch. The watcher gets that revision in
+    /// another pass over the history, in the lane `needed`.
     private void cut(long revision, Lane needed) {
       enter(revision);
       events.subList(earlierEvents, events.size()).clear();
@@ -112,7 +113,7 @@ final class Replay implements HeldHistory.Walk {
       lane = needed;
     }
 
-    /// The total size of the events in the batch.
+    /// Returns the total size of the events in this watcher's batch.
     long bytes() {
       return bytes;
     }
@@ -128,13 +129,13 @@ final class Replay implements HeldHistory.Walk {
   private final Lane lane;
   private final long maxPackedBytes;
 
-  /// The batches that have become full during the current revision.
+  /// The watchers' batches that have become full during the revision that is being read.
   private final List<Batch> full = new ArrayList<>();
 
-  /// The packer of the current revision.
+  /// Packs the events of the revision that is being read. Each revision gets a new packer.
   private EventPacker packer = new EventPacker();
 
-  /// The number of batches that take further events.
+  /// The number of batches (one for each watcher) that still accept further events in this pass.
   private int open;
 
   private long compacted = -1;
@@ -161,7 +162,8 @@ final class Replay implements HeldHistory.Walk {
     }
   }
 
-  /// The lowest next revision of all watchers.
+  /// Returns the revision at which this pass begins to read the history: the lowest revision at
+  /// which one of its watchers continues.
   @Override
   public long from() {
     return batches.stream().mapToLong(part -> part.next).min().orElseThrow();
@@ -187,7 +189,8 @@ final class Replay implements HeldHistory.Walk {
     int ofRevision = 0;
     while (history.next()) {
       if (history.revision() > current) {
-        // The limits are checked only between two revisions, because a batch never ends within one.
+        // The limits on the sizes of the batches and of the pass are checked only between two
+        // revisions, because a batch never ends within a revision.
         closeFullBatches();
         if (looked >= MAX_CHANGES || bytes >= MAX_TOTAL_BYTES || open == 0) {
           advance(current);
@@ -233,7 +236,8 @@ final class Replay implements HeldHistory.Walk {
     advance(current - 1);
   }
 
-  /// Records that the watchers whose batches are not full have all events up to a revision.
+  /// Moves the batches' `next` past a revision that the pass has read completely. A full batch
+  /// moves only past its own last revision, and a batch that was cut stays as it is.
   private void advance(long revision) {
     for (var part : batches) {
       if (part.isCut) {

@@ -15,8 +15,8 @@ final class ReplayQueue {
   /// Maximum number of watchers in one replay (etcd-129).
   private static final int MAX_WATCHERS_PER_REPLAY = 512;
 
-  /// Maximum distance between the next revisions of the watchers in one replay. So a watcher that
-  /// is far behind does not delay others.
+  /// The maximum distance between the revisions at which the watchers of one replay continue. So a
+  /// watcher that is far behind does not delay others.
   private static final long MAX_REVISIONS_APART = 1_000;
 
   private final Lane lane;
@@ -26,7 +26,8 @@ final class ReplayQueue {
   /// The watchers that wait for a replay, and whose clients are ready for events.
   private final SequencedSet<Watcher> waiting = new LinkedHashSet<>();
 
-  /// The batches of the last replay whose clients were not ready.
+  /// The batches of events that the last replay has read, but could not deliver because their
+  /// watchers' clients were not ready.
   private final Map<Watcher, Replay.Batch> kept = new LinkedHashMap<>();
 
   private boolean isBusy;
@@ -98,12 +99,13 @@ final class ReplayQueue {
     }
   }
 
-  /// Removes the batch that was kept for a watcher; null if there is none.
+  /// Removes and returns the batch of replayed events that was kept because the watcher's client
+  /// was not ready; null if there is none.
   Replay.@Nullable Batch takeKept(Watcher watcher) {
     return kept.remove(watcher);
   }
 
-  /// Records that the replay has ended, and frees the lane for the next one.
+  /// Records that this queue's running replay has ended, and frees the lane for the next replay.
   void end() {
     isBusy = false;
     if (!kept.isEmpty()) {

@@ -24,24 +24,27 @@ public final class ReplayTurns {
   /// Returns the [Turn] that a group must hold to run a replay in the given lane.
   Turn of(Lane lane) {
     return switch (lane) {
-      // Short replays need no shared turn, because the reader runs one step at a time anyway.
+      // Short replays need no shared turn, because the reader thread runs one step at a time
+      // anyway.
       case SHORT -> new Turn();
       case LONG -> ofLong;
       case LARGE -> ofLarge;
     };
   }
 
-  /// The right to use the memory of one replay, which one group has at a time.
+  /// A lock on the memory for one replay. One group holds it at a time, and the others wait in
+  /// order.
   final class Turn {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private boolean isTaken;
     private boolean isPassing;
     private long number;
 
-    /// The action that frees the result which the last replay has kept in memory.
+    /// The action that frees the events which the last replay has kept in memory for clients that
+    /// were not ready.
     private @Nullable Runnable eviction;
 
-    /// Asks for the right to run a replay.
+    /// Queues a group for this turn, which the group must hold to run a replay.
     ///
     /// @param start runs when it is the caller's turn, perhaps at once
     void take(Runnable start) {

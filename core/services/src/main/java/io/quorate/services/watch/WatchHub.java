@@ -62,7 +62,8 @@ public final class WatchHub {
   private final KeyIndex<Watcher> synced = new KeyIndex<>();
   private final Set<Watcher> all = new LinkedHashSet<>();
 
-  /// The watchers with pending events: those that are being served, and those that come next.
+  /// The watchers with pending events. `due` has those whose events are being sent now, and
+  /// `touched` those that follow once `due` is empty.
   private final ArrayDeque<Watcher> due = new ArrayDeque<>();
 
   private final List<Watcher> touched = new ArrayList<>();
@@ -111,7 +112,8 @@ public final class WatchHub {
     store.observe(new Observer());
   }
 
-  /// Runs an action when a watcher is added, and at each [#flush()] while there is one.
+  /// Sets the action that runs whenever a watcher is added, and at each [#flush()] while the hub
+  /// has any watcher.
   public void whileWatched(Runnable action) {
     whileWatched = action;
   }
@@ -158,8 +160,8 @@ public final class WatchHub {
     if (!all.isEmpty()) {
       whileWatched.run();
     }
-    // The queue is checked anew in each step, because a sink that gets events may close watchers
-    // and streams.
+    // The queue of watchers with pending events is checked anew in each iteration, because a sink
+    // that gets events may close watchers and streams.
     while (hasDue()) {
       flushNext();
     }
@@ -476,8 +478,9 @@ public final class WatchHub {
     if (queue.lane() == Lane.SHORT) {
       recording.end();
     }
-    // The queue is released only here. Otherwise its next replay could begin during the code above,
-    // and would run without a recording of the changes that are applied meanwhile.
+    // The replay queue is told only now that its replay has ended. Otherwise its next replay could
+    // begin during the code above, and would run without a recording of the changes that are
+    // applied meanwhile.
     queue.end();
     replay();
   }
@@ -546,7 +549,7 @@ public final class WatchHub {
     private long bytes;
     private boolean on;
 
-    /// The recording is complete from this revision on.
+    /// The revision from which on the recording has all applied changes.
     private long from;
 
     boolean isOn() {
@@ -579,8 +582,8 @@ public final class WatchHub {
       }
     }
 
-    /// Drops all recorded changes up to the current revision. The recording is complete again from
-    /// the next revision on.
+    /// Drops all changes that were recorded so far. From the next revision on, the recording has
+    /// all applied changes again.
     void miss() {
       clear();
       from = complete + 1;

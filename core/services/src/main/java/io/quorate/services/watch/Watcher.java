@@ -35,8 +35,8 @@ public final class Watcher {
 
   State state = State.UNSYNCED;
 
-  /// The next revision for this watcher. While it is synced, this is only a lower bound, and
-  /// [WatchHub#complete] applies as well.
+  /// The revision at which this watcher continues. While the watcher is synced, this is only a
+  /// lower bound, and [WatchHub#complete] applies as well.
   long next;
 
   /// The last revision that this watcher must read from the history; 0 if there is none.

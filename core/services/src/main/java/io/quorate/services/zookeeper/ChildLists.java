@@ -33,7 +33,8 @@ final class ChildLists {
   /// The estimated heap use of a list, or of a changed name, without its bytes.
   private static final int OVERHEAD = 200;
 
-  /// What is known about the children of one parent.
+  /// The cache entry of one parent: its list of children, and the changes that are not merged into
+  /// the list yet.
   private static final class Known {
     /// The cached list of children; null until a scan of the children has ended. Changes are
     /// collected meanwhile, because the scan may miss them.
@@ -42,10 +43,12 @@ final class ChildLists {
     final ArrayDeque<TreeChange.Children> changes = new ArrayDeque<>(1);
     long changeBytes;
 
-    /// What this entry contributes to the size of all lists.
+    /// The bytes with which this parent's list and its collected changes count toward the size of
+    /// the cache.
     long bytes;
 
-    /// Brings the list up to date, or drops it if a change is missing.
+    /// Merges the collected changes into the cached list of children, or drops the list if a change
+    /// is missing among them.
     void mergeChanges() {
       var old = list;
       if (old == null || changes.isEmpty()) {
@@ -121,8 +124,8 @@ final class ChildLists {
     resize(list.parent(), known);
   }
 
-  /// Records a change of a known list. The names are copied, because they are slices of a larger
-  /// command.
+  /// Records created and deleted children if their parent's list is in the cache. The names are
+  /// copied, because they are slices of a larger command.
   void onChange(TreeChange.Children change) {
     var known = lists.get(change.parent());
     if (known != null) {
@@ -139,7 +142,9 @@ final class ChildLists {
     }
   }
 
-  /// Counts the new size of an entry, and drops entries that are too large or too many.
+  /// Updates the size of the cache after a parent's list or its collected changes have changed. It
+  /// drops that list if it is too large or has too many changes, and evicts the least recently used
+  /// lists while the cache is too large.
   private void resize(Bytes parent, Known known) {
     long listBytes =
         OVERHEAD + parent.length() + (known.list == null ? 0L : known.list.names().length());

@@ -46,8 +46,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// to its own size.
   private static final int WRITE_COST = 256;
 
-  /// The divisor that limits the size of a reply. A reply may have only the maximum size of a
-  /// response divided by this number, because the reply is copied while it grows.
+  /// A reply to a read is limited to the maximum size of a response divided by this number, because
+  /// the reply is copied while it grows.
   private static final int REPLY_PART = 4;
 
   /// How long a write waits if requests have arrived before the reply to a reconnect was sent. The
@@ -105,11 +105,13 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private long writesWaitUntil = Long.MIN_VALUE;
   private boolean hasOpenedSession;
 
-  /// The size of the writes of the present step, and of the replies that its reads may get.
+  /// The bytes that the command in flight has charged to the caller's account: the size of its
+  /// requests, plus the most that its included reads may return.
   private long writtenBytes;
 
-  /// How many reads the next command may have. It shrinks if their replies are large, because the
-  /// rest of a command that ends early is proposed again.
+  /// The maximum number of reads that the next command may include between its writes. It shrinks
+  /// if the replies to such reads are large, because the command then ends early, and its remaining
+  /// requests have to be proposed again.
   private int readsBetween = MAX_READS_BETWEEN;
 
   /// Whether the client has asked to end its session, and has disconnected. Its requests still take
@@ -366,9 +368,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void onAccepted() {
     isAccepting = false;
     isStepping = false;
-    // Writes are delayed if requests have arrived before the reply to a reconnect was sent, because
-    // the client may have given up this connection. A pending login result counts as such a
-    // request, because requests may be queued behind the result of a login by certificate.
+    // The connection's writes are delayed if requests arrived before the reply to a reconnect was
+    // sent, because the client may have given up this connection. A pending login result counts as
+    // such a request, because requests may be queued behind the result of a login by certificate.
     if (!hasOpenedSession && (!inbox.isEmpty() || loginResult != null)) {
       writesWaitUntil = served.node().now() + EARLY_WRITE_NANOS;
     }
@@ -607,7 +609,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   // The methods below end the connection.
 
-  /// Sends the last frame of a client that has no session any more.
+  /// Sends a final frame to a client whose session has ended, and then ends the connection.
   private void finish(Consumer<WireWriter> frame) {
     if (!isClosed) {
       frame.accept(outbox.writer());

@@ -88,7 +88,8 @@ final class Inbox {
       }
       step.add(next);
     }
-    // Reads after the last write need not go through the log.
+    // The reads after the step's last write are left in the inbox, because they need not go through
+    // the log.
     step.subList(length, step.size()).clear();
     step.forEach(_ -> count(-(REQUEST_OVERHEAD + frames.removeFirst().length())));
     repeated = Math.min(putBack, step.size());
@@ -100,8 +101,8 @@ final class Inbox {
     return rate == 0 ? most : Math.clamp(rate / 10, 1, most);
   }
 
-  /// How many of the requests that were last taken from the inbox had been taken and put back
-  /// before. They are the first ones among those requests.
+  /// Returns how many requests of the step that was last taken from the inbox are repeats: they had
+  /// been taken before, and were put back unanswered. The repeats are at the front of the step.
   int repeated() {
     return repeated;
   }

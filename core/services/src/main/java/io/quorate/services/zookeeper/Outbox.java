@@ -33,8 +33,8 @@ final class Outbox {
 
   private Bytes first = Bytes.EMPTY;
 
-  /// The frames after [#first]; null while there are none. Most messages are the replies of one
-  /// step, which then need no copy.
+  /// The unsent frames that follow [#first]; null while there are none. Most messages hold only the
+  /// replies of one step of the connection, and so are sent without being copied.
   private @Nullable WireWriter rest;
 
   private long countedBytes;
@@ -63,8 +63,8 @@ final class Outbox {
     return charge.hasRoom(BUDGET_BYTES) ? BUDGET_BYTES : TIGHT_BUDGET_BYTES;
   }
 
-  /// Whether the replies to a run of requests may be queued for the client: they are small, or the
-  /// account has room for them.
+  /// Whether the replies to consecutive requests may be queued for the client. They may if they are
+  /// small, or if the caller's memory account has room for them.
   boolean admits(Bytes replies) {
     return replies.length() <= Prices.SMALL_RESPONSE_BYTES || charge.hasRoom(replies.length());
   }
@@ -102,7 +102,8 @@ final class Outbox {
     return eventBytes <= FEW_BYTES || (eventBytes <= MAX_EVENT_BYTES && charge.hasRoom(0));
   }
 
-  /// Sends all frames if the client keeps up, and if the node may send.
+  /// Sends all waiting frames, provided that `maySend` is true and the client is ready for more
+  /// responses.
   void flush(boolean maySend) {
     if (maySend && length() > 0) {
 

@@ -87,7 +87,8 @@ final class WatchTable {
 
   /// Starts keeping changes for a connection whose events are paused.
   ///
-  /// @return the link after which the later changes will follow
+  /// @return the current end of the list of kept changes, to which the later changes will be
+  ///   appended
   Link pause(Watches watches) {
     paused.put(watches, last.totalBytes);
     return last;

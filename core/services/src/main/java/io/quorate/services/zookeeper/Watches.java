@@ -33,7 +33,8 @@ final class Watches {
   private final Map<Bytes, EnumSet<WatchKind>> byPath = new LinkedHashMap<>();
   private int recursive;
 
-  /// The last kept change that this connection has handled; null unless its events are paused.
+  /// The last change in the [WatchTable]'s list of kept changes that this connection has handled;
+  /// null unless the connection's events are paused.
   private WatchTable.@Nullable Link handled;
 
   private boolean isEnded;
@@ -138,8 +139,8 @@ final class Watches {
     handled = table.pause(this);
   }
 
-  /// Fires the watches for the changes that were kept since the events were paused, up to a
-  /// revision.
+  /// Fires the watches for the changes, up to a revision, that the [WatchTable] has kept while this
+  /// connection's events were paused.
   void fireUpTo(long revision) {
     while (handled != null && handled.isFollowedUpTo(revision)) {
       handled = handled.next();
@@ -149,8 +150,8 @@ final class Watches {
     }
   }
 
-  /// Fires the watches for the remaining kept changes, and ends the pause of the connection's
-  /// events.
+  /// Ends the pause of the connection's events, after firing the watches for the changes of the
+  /// pause that it has not handled yet.
   void resume() {
     fireUpTo(Long.MAX_VALUE);
     handled = null;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Answers a [TreeRead] from one state.
+/// Answers the requests of a [TreeRead], all from the same state of the tree.
 final class ZnodeReads {
   /// The zxid of the events that `setWatches` fires.
   private static final long NO_ZXID = -1;

@@ -37,7 +37,7 @@ final class ZnodeWrites {
   private final Rules rules;
   private final Consumer<TreeChange> observer;
 
-  /// The body of the current reply.
+  /// The buffer for the body of the reply to the request that is being applied.
   private final WireWriter body = new WireWriter(128);
 
   ZnodeWrites(

@@ -23,7 +23,8 @@ public final class FileCopies {
     this.writeBytes = (long) APPENDS * sizes.appendBytes();
   }
 
-  /// Adds the next bytes of a file of a [StoredState].
+  /// Appends received bytes to the copy of the value file with the given number, which is one of
+  /// the files of a [StoredState].
   ///
   /// @throws MalformedException if a file with a higher number has begun
   public void add(long number, Bytes bytes) throws MalformedException {

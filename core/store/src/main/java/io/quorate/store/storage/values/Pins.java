@@ -73,7 +73,8 @@ final class Pins {
     return mayHaveFreeFiles;
   }
 
-  /// Hands over the files that no read needs any longer.
+  /// Removes and returns the numbers of the value files that are marked for deletion, and that no
+  /// read needs any longer.
   synchronized List<Long> takeFreeFiles() {
     mayHaveFreeFiles = false;
     var free = retired.stream().filter(this::isFree).toList();

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// end or a damaged dead record, which do no harm. The records after the damage cannot be checked
 /// in sequence, so [#check] reads each live value among them through its pointer.
 public final class StoredState {
-  /// The next bytes of a value file.
+  /// One part of a value file, as the snapshot's files are read in order: the file's number, and
+  /// the bytes that follow its previous part.
   public record FilePart(long file, List<Bytes> bytes) {}
 
   private final EngineView entries;

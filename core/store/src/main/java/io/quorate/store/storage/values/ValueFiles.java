@@ -37,8 +37,8 @@ final class ValueFiles {
   /// each byte freed.
   private static final int DEAD_PART = 4;
 
-  /// The divisor that sets the minimum length at which the live values of a still growing file may
-  /// be copied out of it. That length is the full length of a value file divided by this number.
+  /// A value file that is still being appended to becomes due for evacuation only once its length
+  /// has reached the full length of a file divided by this number.
   private static final int TAIL_PART = 8;
 
   /// A value with its key in `REV`.

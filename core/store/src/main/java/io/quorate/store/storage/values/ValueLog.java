@@ -47,7 +47,7 @@ public final class ValueLog extends ValueView implements Engine {
       return value != null && value.length() >= valueBytes;
     }
 
-    /// How many bytes of a file a step of an evacuation reads.
+    /// Returns the number of bytes that an [Evacuation] reads from its value file in one step.
     int stepBytes() {
       return 4 * appendBytes;
     }
