@@ -73,8 +73,8 @@ public final class PeerDiskIds {
         for (int i = 0; i < count; i++) {
           disks.put(in.u64(), DiskId.CODEC.read(in));
         }
-        // Checkpoints of version 0.1.0 end before the list of starts, and that version ignores any
-        // further bytes.
+        // The list of starts is optional, because a checkpoint written by version 0.1.0 ends before
+        // it. That version also ignores the extra bytes of a newer checkpoint.
         var latest =
             in.remaining() == 0 ? List.<StartHistory.Start>of() : StartHistory.Start.LIST.read(in);
         if (incarnation >= starts.incarnation()) {

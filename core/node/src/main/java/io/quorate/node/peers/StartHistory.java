@@ -61,8 +61,9 @@ record StartHistory(long incarnation, List<Start> starts) {
     return incarnation >= met && (start == null || random == 0 || start.random == random);
   }
 
-  /// Whether the data directory still had the given journal frame at the start of the node that
-  /// followed the start `met`. If it did not, the directory is a copy from before that frame.
+  /// Whether the data directory still had the given journal frame when the node started again after
+  /// the start numbered `met`. If it did not, the directory is a copy that was made before that
+  /// frame was written.
   ///
   /// @param met the start during which the frame was durable
   boolean includesFrame(long met, long frame) {

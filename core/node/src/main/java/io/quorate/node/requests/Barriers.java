@@ -120,7 +120,8 @@ public final class Barriers {
     collecting.add(new Read(call, now));
   }
 
-  /// Begins a barrier only to advance [#current], unless one is about to begin.
+  /// Begins a barrier for which no read waits, so that [#current] advances. Does nothing if reads
+  /// are already waiting for the next barrier.
   void renew(long now) {
     if (collecting.isEmpty()) {
       await(now, Callback.ignored());
@@ -295,7 +296,8 @@ public final class Barriers {
     return reads.isEmpty() ? Long.MAX_VALUE : reads.getFirst().start + timeoutNanos;
   }
 
-  /// The latest moment at which this node's state was certainly current; null if unknown.
+  /// Returns the start time of the last completed barrier; null if none has completed. This node's
+  /// state includes every write that was completed before that time.
   public @Nullable Moment current() {
     return current;
   }

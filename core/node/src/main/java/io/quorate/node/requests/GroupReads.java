@@ -29,7 +29,8 @@ public final class GroupReads implements ReadRoute.GroupAccess {
   /// @param decided the index that was known here to be decided when the request arrived
   private record OpenBarrier(ReplicaId from, long number, long decided) {}
 
-  /// What the reads need from their group.
+  /// The access that [GroupReads] needs to its group: the local replica, the sending of messages,
+  /// and the counting of a leader's load.
   public interface GroupAccess extends GroupMessage.Sender {
     Replica<?> replica();
 

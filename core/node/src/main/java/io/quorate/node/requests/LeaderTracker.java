@@ -49,7 +49,9 @@ public final class LeaderTracker {
     leadership = newLeadership;
   }
 
-  /// Why a call failed that began at `start`, was sent to a leader, and got no answer.
+  /// Returns the failure to report for a call that began at `start` and was sent to a leader, but
+  /// got no answer. The failure tells whether this node has known no leader since then, or the
+  /// leader has changed at about that time.
   CallFailure failureSince(long start) {
     if (!isKnown() && (lostAt == NEVER || lostAt < start)) {
       return CallFailure.UNKNOWN_DISCONNECTED;

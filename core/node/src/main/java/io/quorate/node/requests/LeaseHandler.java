@@ -13,8 +13,9 @@ public interface LeaseHandler {
   /// @param answer takes the answer, in the node's loop; null if this node is not the lessor
   void onRequest(boolean renew, long lease, Bytes authority, Consumer<@Nullable LeaseState> answer);
 
-  /// Whether this node is the lessor, which tracks the expiry of leases, and a lease with a short
-  /// TTL has used more than half of that TTL.
+  /// Whether this node is the lessor, which tracks the expiry of leases, and a lease is about to
+  /// run out. That is so if an expiry is in flight, or if a lease has used more than half of its
+  /// TTL. Leases with a long TTL count only while the group has counted no ticks.
   default boolean hasLeaseRunningOut() {
     return false;
   }

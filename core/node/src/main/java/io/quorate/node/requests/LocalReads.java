@@ -7,13 +7,14 @@ import java.util.function.Supplier;
 /// Serves linearizable reads without a round trip, in a group with local reads. See
 /// `docs/decisions/0023-local-reads-wait-at-the-write.md`.
 ///
-/// The index of a barrier covers each entry that any replica knew as decided when the barrier
-/// began. So at that moment no replica knew the decision of the next entry, and no replica applies
-/// that entry until the [apply delay][io.quorate.replica.apply.ApplyDelay] has passed. During that
-/// delay, this replica's state includes everything that any client has seen.
+/// A barrier's read index covers every entry that any replica knew as decided when the barrier
+/// began. So at that moment no replica knew that the next entry was decided, and no replica applies
+/// that entry until the [apply delay][io.quorate.replica.apply.ApplyDelay] has passed. Until then,
+/// once this replica has applied the read index, its state includes everything that any client has
+/// seen.
 public final class LocalReads {
-  /// The part of the apply delay for which a barrier is valid, in percent. It allows for this
-  /// node's clock being 1 % slow while that of another replica is 1 % fast, because 0.99 / 1.01 is
+  /// How long a read barrier stays valid, in percent of the apply delay. The margin covers the case
+  /// that this node's clock is 1 % slow and another replica's is 1 % fast, because 0.99 / 1.01 is
   /// above 0.98.
   private static final int VALID_PERCENT = 98;
 
@@ -22,16 +23,16 @@ public final class LocalReads {
   private static final long RENEWING_NANOS = 10_000_000_000L;
 
   /// How many times the read barrier is renewed within one apply delay. With the suggested apply
-  /// delay, a barrier takes four of these renewal intervals to complete, so the next barrier
-  /// completes before the previous one expires.
+  /// delay, a barrier takes four renewal intervals to complete. So each barrier completes before
+  /// the previous one expires.
   private static final int RENEWALS_PER_DELAY = 6;
 
   /// The minimum interval between two renewals of the barrier. It keeps a very short apply delay
   /// from flooding the links with barriers.
   private static final long MIN_RENEWAL_NANOS = 1_000_000;
 
-  /// A read that waits until its own barrier completes, or an earlier barrier that is still valid
-  /// for it.
+  /// A read that waits for a barrier. It is answered when its own barrier completes, or sooner if
+  /// an earlier barrier completes that is still valid at the read's arrival.
   private final class Waiting implements Callback<Long> {
     final Moment arrival;
     final Callback<Long> call;

@@ -12,7 +12,8 @@ public record Moment(long monotonic, long wall) {
     return Math.max(later.monotonic - monotonic, later.wall - wall);
   }
 
-  /// This moment, or the earlier moment at which the monotonic clock showed the given reading.
+  /// Returns the earlier of this moment and the moment at which the monotonic clock showed
+  /// `reading`. In the second case, the wall clock's reading is moved back by the same amount.
   Moment notAfter(long reading) {
     long since = Math.max(0, monotonic - reading);
     return new Moment(monotonic - since, wall - since);

@@ -65,7 +65,8 @@ public final class Proposals<R> {
   public interface Route {
     void send(ReplicaId leader, Payload.Batch batch);
 
-    /// Finds out whether the leader has a batch. If not, [Proposals#onMissing] follows.
+    /// Asks whether the leader has received a batch. If it has not, [Proposals#onMissing] is called
+    /// later.
     void check(ReplicaId leader, Payload.Batch batch);
 
     /// Returns the expected round trip of a batch: that from this node to the leader, or that from

@@ -93,8 +93,9 @@ final class ReadRoute implements Barriers.Route {
   public void ask(long now, @Nullable ReplicaId leader, long number, boolean isOverdue) {
     var era = group.replica().era();
     pausedUntil = isOverdue ? now + PAUSE_NANOS : pausedUntil;
-    // With leaderless reads, an overdue request switches from the leader to the quorum or the
-    // reverse, because the one that was asked first may be cut off.
+    // With leaderless reads, the read index can come from the leader or from a quorum. A request
+    // that got no answer in time is repeated by the other route, because the first route may be cut
+    // off.
     if (leader == null || (!needsLeader() && isBeyondQuorum(leader, era) != isOverdue)) {
       group.askMachine(self, number);
     } else if (now >= pausedUntil && isWorthPolling(leader, era)) {

@@ -81,7 +81,8 @@ public final class KvReads {
     prefixScans.stop();
   }
 
-  /// Starts a read that is answered after this call.
+  /// Starts a read whose answer may come after this call has returned. If the store is deleted, the
+  /// read fails at once instead.
   ///
   /// @param failed makes the answer if the store is deleted
   /// @param read receives the callback for the answer
@@ -246,7 +247,8 @@ public final class KvReads {
         then);
   }
 
-  /// Checks whether the keys that a transaction has read were unchanged ever since.
+  /// Checks that the ranges that a transaction has read have not changed at any revision since it
+  /// read them. If they have, the outcome is a transaction conflict.
   public void confirm(List<SeenRange> seen, Requester requester, Consumer<Outcome> then) {
     submit(
         state ->

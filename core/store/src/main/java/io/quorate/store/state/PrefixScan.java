@@ -68,8 +68,8 @@ public final class PrefixScan {
           position = next;
           return true;
         }
-        // The entries of all cursors that are equal apart from their heads (the prefixes before a
-        // znode's path) are read in one step, because the next step resumes at a later key.
+        // Index entries that differ only in their heads (the key prefixes before a znode's path)
+        // are read from all cursors in the same step, because the next step resumes at a later key.
         for (int i = 0; i < heads.size(); i++) {
           var cursor = cursors.get(i);
           if (cursor.isValid() && cursor.key().from(heads.get(i).length()).equals(next)) {

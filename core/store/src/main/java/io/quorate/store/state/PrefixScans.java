@@ -41,8 +41,8 @@ public final class PrefixScans {
       failed.accept(failure());
     } else {
       running++;
-      // An empty read comes first, to wait until the memtable is flushed. The steps of the scan do
-      // not wait for a flush, because each of them would force one.
+      // The scan begins with a read that does nothing, only to wait until the memtable is flushed.
+      // The steps of the scan do not wait for a flush, because each of them would force one.
       reads.submitInBackground(_ -> true, _ -> step(scan, isAbandoned, done, failed));
     }
   }

@@ -34,7 +34,8 @@ final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
 
-  /// The minimum size to which a batch of short reads, which share one snapshot, may shrink.
+  /// The lower limit for the number of short reads in one batch. The reads of a batch share one
+  /// snapshot, and the batch size shrinks while batches end early.
   private static final int MIN_BATCH = 4;
 
   /// The limit for the total size of a batch's answers. Once it is reached, the remaining reads
@@ -149,13 +150,14 @@ final class SnapshotReads {
     /// The reads that were taken for a batch, but did not run because the batch ended early.
     private final ArrayDeque<Read<?>> due = new ArrayDeque<>();
 
-    /// How many reads the next batch takes. The number shrinks while batches end early, because the
-    /// reads that are left over become [#due], and a new read cannot overtake them.
+    /// The maximum number of reads in the next batch. It shrinks while batches end early at their
+    /// limits, because the reads that are left over move to [#due], where a new read cannot
+    /// overtake them.
     private int batchSize;
 
-    /// Whether reads have been waiting ever since a batch of reads last ended early at its limit.
-    /// While that is so, a batch may do twice the usual work, because between batches the worker
-    /// idles until the busy node loop has taken the answers.
+    /// Whether this lane is behind: a batch has ended early at its limit, and reads have been
+    /// waiting ever since. A batch may then do twice the usual work, because between batches the
+    /// worker idles until the busy node loop has taken the answers.
     private boolean isBehind;
 
     /// Creates a lane that is served by the given workers.
@@ -205,7 +207,8 @@ final class SnapshotReads {
     /// ends once it has done as much work as a single read may do, so that the fetches for
     /// commands, which use the same worker, do not wait long.
     ///
-    /// @param shares multiplies the work and the bytes of the batch
+    /// @param shares the factor by which this batch may exceed the usual limits on work and on
+    ///   bytes
     private List<Attempt> answers(Engine from, List<Read<?>> reads, int shares) {
       var answers = new ArrayList<Attempt>();
       try (var snapshot = from.snapshot()) {

@@ -24,7 +24,8 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
-/// Hashes over the keys and the subjects of a store together.
+/// Computes hashes that cover both a store's keys and its other state, such as its leases and
+/// alarms.
 final class StateHashes {
   private StateHashes() {}
 

@@ -25,7 +25,8 @@ import java.util.function.LongSupplier;
 /// The changes take about as much space as their keys. So a delete waits while the disk has no room
 /// for them. Once a compaction has discarded the delete, its slices only remove the old versions.
 public final class DeleteWriter extends BackgroundJob {
-  /// The objects that track the disk space which the slices of a delete take or free.
+  /// What the writer needs to manage disk space: the store's size account, the free room on the
+  /// disk, and the pacer of removals.
   ///
   /// @param compacted gives the compacted revision
   public record Space(
@@ -54,13 +55,13 @@ public final class DeleteWriter extends BackgroundJob {
 
   private long discardedVersions;
 
-  /// Whether the first pending delete waits for disk space, or for the purge of the changes before
-  /// it.
+  /// Whether the first pending delete is waiting, either for disk space or, if a compaction has
+  /// discarded it, for the purge to remove the compacted versions before it.
   private boolean isWaiting;
 
   private boolean isHoldingCommand;
 
-  /// Takes over the deletes that are pending in the engine.
+  /// Creates the writer, and loads the pending deletes that are stored in the engine.
   ///
   /// @param onCounted takes the number of keys that a slice has deleted, if their command did not
   ///   count them
@@ -123,10 +124,11 @@ public final class DeleteWriter extends BackgroundJob {
   ///
   /// @param grantedLease gives the lease that the command grants; 0 if the command is not a grant
   public boolean admits(LongSupplier grantedLease, Runnable ready) {
-    // Below the feature level for background deletes, no write may follow a pending delete, because
-    // stored data must be valid at their feature level. If a grant reused the id of a lease whose
-    // keys are still being deleted, that delete would have to search all keys. So the grant waits,
-    // provided that the delete has the disk space to finish.
+    // Below the feature level for background deletes, every command waits for the pending deletes,
+    // because that level's stored format allows no write after a pending delete. A grant also waits
+    // if it reuses the id of a lease whose keys are still being deleted, because that delete would
+    // then have to search all keys. From the level `FULL_DISKS` on, such a grant waits only while
+    // the disk has room for the delete.
     boolean hasRoom = space.disk.hasRoom();
     isHoldingCommand =
         isBusy()
@@ -155,8 +157,9 @@ public final class DeleteWriter extends BackgroundJob {
     onDeleteWritten = action;
   }
 
-  /// Lets the deletes up to a revision skip writing their history. The engine must have recorded a
-  /// later compaction, and all changes before that revision must be purged.
+  /// Records that a compaction has discarded the pending deletes up to `revision`, so that they
+  /// only remove the old versions and write no history. The engine must have recorded a later
+  /// compaction, and all changes before that revision must be purged.
   public void discardUpTo(long revision) {
     discardedUpTo = Math.max(discardedUpTo, revision);
     resume();

@@ -6,7 +6,8 @@ import io.quorate.store.storage.cache.CacheShares;
 import io.quorate.store.storage.spans.SpanBudget;
 import org.jspecify.annotations.Nullable;
 
-/// The memory that the stores of many groups share, in addition to the limits of each.
+/// The memory budgets that the stores of a node's groups share. They apply in addition to each
+/// store's own limits.
 ///
 /// @param memtables null for the group `default`, whose memtables have only their own limit
 public record SharedMemory(

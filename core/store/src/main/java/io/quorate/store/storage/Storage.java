@@ -39,14 +39,14 @@ import java.util.function.Supplier;
 /// The storage of one state of a store: its layers from memtable to engine, and the background jobs
 /// that maintain them.
 public final class Storage {
-  /// The minimum size at which a store is copied to another replica in the form of the engine's own
-  /// files. It is given as a multiple of the size of one append to a value file. Copying the files
-  /// needs a flush, which is not worthwhile for a smaller store.
+  /// A store is copied to another replica as the engine's own files only if it has at least
+  /// `MIN_EXPORTED_APPENDS * appendBytes` bytes, where `appendBytes` is the least size of an append
+  /// to a value file. Copying the files needs a flush, which is not worthwhile for a smaller store.
   private static final int MIN_EXPORTED_APPENDS = 16;
 
-  /// The divisor that limits the dead space of a store that is copied to another replica as engine
-  /// files. The dead space may be at most the size in use divided by this number, because the
-  /// receiver expects to need only the size in use.
+  /// A store is copied to another replica as engine files only if its dead space is at most `1 /
+  /// DEAD_PART` of its size in use. The files include the dead space, but the receiver expects to
+  /// need only the size in use.
   private static final int DEAD_PART = 4;
 
   private final StorePorts ports;
@@ -109,8 +109,8 @@ public final class Storage {
         () -> {
           cacheLoader.tick();
           spanLoader.tick();
-          // The engine's background work may have been waiting for disk space, or for the migration
-          // of another group.
+          // The tidier is checked at each tick, because the engine's background work may have been
+          // waiting for disk space, or for the migration of another group.
           tidier.startIfNeeded();
         };
     this.disk = new StoreDisk(layers, worker, limits, space, deletes, purger, onTick);

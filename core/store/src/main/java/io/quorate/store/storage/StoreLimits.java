@@ -85,7 +85,8 @@ public record StoreLimits(
     return 64L + loopKeys;
   }
 
-  /// How much the corruption check hashes at a time: about as much work as one flush.
+  /// Returns the size in bytes of one piece of the history that the corruption check hashes at a
+  /// time. Hashing a piece is about as much work as one flush.
   public long checkPieceBytes() {
     return flushBytes;
   }

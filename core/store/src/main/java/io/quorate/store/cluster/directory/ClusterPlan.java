@@ -74,8 +74,8 @@ public record ClusterPlan(
     return requireNonNull(groups.get(group));
   }
 
-  /// Returns the confirmed era of a group. Before the plan has begun, that is the group's first
-  /// era.
+  /// Returns the confirmed era of a group. If the plan does not list the group, as before the
+  /// cluster's first change, returns the group's first era.
   public Era confirmed(GroupEntry entry) {
     var groupPlan = groups.get(entry.number());
     return groupPlan == null ? entry.firstEra() : groupPlan.confirmed();

@@ -124,7 +124,7 @@ public final class Directory implements Subject.Digested {
     return null;
   }
 
-  /// Adds a group to the directory and, if the plan has begun, to the plan.
+  /// Adds a group to the directory, and also to the cluster's plan if a plan has been created.
   ///
   /// @param proposed a group that has passed [#refusalToCreate]
   void createGroup(GroupEntry proposed) {

@@ -186,8 +186,9 @@ public final class GroupChanges {
     return setUp(name, setup);
   }
 
-  /// An upper bound for the number of eras of a group and of the groups that it has replaced. A
-  /// group is at most one era ahead of its confirmed era.
+  /// Returns an upper bound for the total number of eras that a group and the groups it has
+  /// replaced have had. The bound holds because a group is at most one era ahead of its confirmed
+  /// era.
   private int erasUpTo(GroupEntry group) {
     long own = cluster.plan().confirmed(group).number() + 1;
     return Math.clamp(

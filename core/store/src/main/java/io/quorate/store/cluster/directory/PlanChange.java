@@ -33,7 +33,8 @@ public sealed interface PlanChange {
   /// id.
   record Bind(long node, Bytes disk) implements PlanChange {}
 
-  /// Records the disk id of a founder that the first leader had not met.
+  /// Records the disk id of a founder whose directory entry has none, because the cluster's first
+  /// leader had not met that founder.
   record PublishDisk(long node, Bytes disk) implements PlanChange {}
 
   record Promote(long node) implements PlanChange {}

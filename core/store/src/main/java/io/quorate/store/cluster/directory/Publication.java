@@ -31,8 +31,8 @@ public record Publication(
         present.id(), present.disk(), name, present.peerUrls(), clientUrls, version, understands);
   }
 
-  /// A copy of what a node has published before, in which only the supported feature level is
-  /// changed.
+  /// Returns a publication that repeats a node's directory entry, except that it names
+  /// `understands` as the highest supported feature level.
   public static Publication inNameOf(NodeEntry entry, long understands) {
     return new Publication(
         entry.id(), entry.name(), entry.clientUrls(), entry.version(), understands);

@@ -7,8 +7,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// The replicas and votes that a plan assigns to each node, and those that the node has in the
-/// confirmed eras. One pass over the groups computes them for all nodes.
+/// The replicas and votes of each node, both those that a [ClusterPlan] assigns to it and those
+/// that it already has in the groups' confirmed eras. One pass over the groups computes them for
+/// all nodes.
 public final class Roles {
   private final Map<Long, Integer> replicas = new TreeMap<>();
   private final Map<Long, Integer> votes = new TreeMap<>();

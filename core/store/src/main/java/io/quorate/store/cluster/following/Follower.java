@@ -139,8 +139,8 @@ public final class Follower implements Subject.Digested {
         && (mayHaveGaps || part.to().revision() <= last.revision());
   }
 
-  /// Whether each change follows from the previous version of its key. This detects a lost change
-  /// when its key changes the next time.
+  /// Whether each change from etcd is a valid successor of the previous version of its key. So a
+  /// change that was lost is detected when its key changes the next time.
   private boolean followFromLiveKeys(List<LoadPart.KeyChange> changes) {
     var changed = new TreeMap<Bytes, Version>();
     for (var change : changes) {

@@ -41,7 +41,7 @@ public record Position(long revision, int sub) implements Comparable<Position> {
     return sub == END;
   }
 
-  /// The newest revision of which no change is missing.
+  /// Returns the newest revision whose changes all lie at or before this position.
   public long completeRevision() {
     return isEndOfRevision() ? revision : revision - 1;
   }

@@ -49,9 +49,10 @@ public final class GroupLoader {
     this.progress = LoadProgress.RECORD.get(context.stored(), LoadProgress.NOTHING);
   }
 
-  /// Loads a part, and raises the store's feature level if necessary. A group cannot raise its
-  /// level in the usual way before it serves clients. Raising it here is safe, because `default`
-  /// begins a restore only if all nodes support the level.
+  /// Writes one [LoadPart] to the restored store, and first raises the store's feature level to
+  /// `HOMES` if it is lower. A group cannot raise its level in the usual way before it serves
+  /// clients. Raising it here is safe, because `default` begins a restore only if all nodes support
+  /// the level.
   private @Nullable Failure apply(LoadPart part) {
     var storage = context.storage();
     var before = storage.revisions();

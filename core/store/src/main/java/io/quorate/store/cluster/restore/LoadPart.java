@@ -103,9 +103,9 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return new End(found.bumpedBy(bump, true), bump > 0);
     }
 
-    /// Adapts these final settings of a restore to a cluster's feature level. Below
-    /// [FeatureLevel#REVISION_FLOOR], a gap in the revisions is replaced by a compaction up to the
-    /// end of the gap, or beyond.
+    /// Adapts these final settings of a restore to a cluster's feature level. A store below
+    /// [FeatureLevel#REVISION_FLOOR] cannot record a gap in its revisions, so the gap is dropped
+    /// and `markCompacted` is set instead.
     public End forLevel(long level) {
       return FeatureLevel.REVISION_FLOOR.isReachedAt(level) || !revisions.hasGap()
           ? this
@@ -150,7 +150,8 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
                   in.list(1, KeyChange::read),
                   in.bool() ? End.read(in) : null));
 
-  /// The index of an encoded part; 0 if it has none.
+  /// Returns the sequence number ([#index]) of an encoded part, without decoding the rest; 0 if the
+  /// bytes do not begin with a number.
   public static long indexOf(Bytes part) {
     try {
       return new WireReader(part).count();

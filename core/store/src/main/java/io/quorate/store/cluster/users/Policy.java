@@ -134,7 +134,7 @@ public final class Policy {
     return loggedOut;
   }
 
-  /// The rights of a current user.
+  /// Returns the rights of a user, who must be in the current version of the policy.
   public Rights rightsOf(User user) {
     if (user.isAdministrator() || user.home() == User.LOST_HOME) {
       return new Rights(user.home());
@@ -213,7 +213,8 @@ public final class Policy {
     var author = authorOf(authority);
     var name = change.changedUser();
     var changed = name == null ? null : users.get(name);
-    // An empty name belongs to no tenant. Such a change fails with the error that etcd gives.
+    // A change that names an empty user or role belongs to no tenant. It passes the check of the
+    // tenant, so that it fails later with the error that etcd gives.
     boolean namesNothing =
         name == null
             ? Objects.equals(change.changedRole(), "") && !roles.containsKey("")

@@ -36,7 +36,8 @@ public final class RestoredPolicy {
       return false;
     }
     policy.keepGroups(isRestored);
-    // the higher version invalidates earlier signed tokens
+    // The policy's version is raised in order to invalidate the tokens that were signed before the
+    // restore.
     policy.set(policy.version() + 1, policy.isEnabled());
     restored.write();
     return true;

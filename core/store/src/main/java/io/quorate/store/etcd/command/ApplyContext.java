@@ -41,8 +41,8 @@ public final class ApplyContext {
   private boolean isResponseNeeded;
   private @Nullable Object prepared;
 
-  /// Size of the responses to the commands of the current entry. All of them stay on the heap until
-  /// the whole entry is applied.
+  /// The total size of the responses to the commands of the log entry that is being applied. All of
+  /// them stay on the heap until the whole entry is applied.
   private long entryResponseBytes;
 
   /// Creates the context of a store's state.

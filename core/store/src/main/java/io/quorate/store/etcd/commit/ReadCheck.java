@@ -18,9 +18,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The result of comparing the reads of a transaction with the current state.
+/// The result of checking whether the ranges that a transaction has read are still unchanged.
 ///
-/// @param isUnchanged whether each range holds as many keys as before, and none that is newer
+/// @param isUnchanged whether each range holds as many keys as when it was read, and no key that
+///   was written since
 /// @param leases the leases of these keys; 0 stands for keys without a lease
 public record ReadCheck(boolean isUnchanged, List<Long> leases) {
   private static final ReadCheck CHANGED = new ReadCheck(false, List.of());
@@ -56,13 +57,15 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
     return new ReadCheck(true, live.versions.stream().map(Version::lease).toList());
   }
 
-  /// The versions of the scanned keys in key order, and where the ranges begin and end among them.
+  /// The result of scanning the read ranges: the live versions in key order, and the indexes in
+  /// that list at which the ranges begin and end.
   private static final class Found {
     final List<Version> versions = new ArrayList<>();
     private final TreeSet<Bytes> bounds = new TreeSet<>();
 
-    /// For each bound of a range, the index in `versions` of the first key between that bound and
-    /// the next one. A bound without such a key has no entry.
+    /// Maps the start or end key of a read range to the index in `versions` of the first scanned
+    /// key at or after it. A start or end key has no entry if no scanned key lies between it and
+    /// the next start or end key.
     private final TreeMap<Bytes, Integer> positions = new TreeMap<>();
 
     Found(List<SeenRange> reads) {

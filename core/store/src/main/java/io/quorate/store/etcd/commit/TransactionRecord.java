@@ -44,8 +44,8 @@ public sealed interface TransactionRecord {
     }
   }
 
-  /// The record that this group, as the coordinator, has decided to commit the transaction, and
-  /// that not all participants are known to have committed it.
+  /// The coordinator's record of its decision to commit a transaction. It is kept until all
+  /// participants are known to have committed the transaction.
   record Committed(TransactionId id, List<PreparedGroup> participants)
       implements TransactionRecord {
     public Committed {

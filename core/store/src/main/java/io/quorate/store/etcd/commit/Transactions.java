@@ -162,9 +162,10 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return Collections.unmodifiableCollection(decisions.values());
   }
 
-  /// The position of the prepare in another group that this coordinator has decided to commit. The
-  /// result is 0 if there is no such decision, and that group then has to drop every prepare of the
-  /// transaction. The result is valid only once the transaction is decided.
+  /// Returns the log position of the prepare in the participant `group` that this group, as
+  /// coordinator, has decided to commit. Returns 0 if there is no such decision, and the
+  /// participant then has to drop every prepare of the transaction. The result is valid only once
+  /// the transaction is decided.
   public long decidedPosition(TransactionId id, int group) {
     var decision = decisions.get(id);
     return decision == null ? 0 : decision.positionIn(group);
@@ -449,7 +450,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return closed == null ? 0 : closed.successor();
   }
 
-  /// Whether the deletion of the group has begun, and any node may finish it.
+  /// Whether this group is closed for its deletion in such a way that any node may finish that
+  /// deletion.
   public boolean isClosedFinally() {
     return closed != null && closed.isFinal();
   }

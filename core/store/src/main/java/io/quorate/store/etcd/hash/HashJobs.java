@@ -78,8 +78,9 @@ public final class HashJobs {
       step(piece, null, readers.background());
     }
 
-    /// Runs the next step of hashing `part` on a worker. If another worker is idle afterwards, it
-    /// takes over half of the remaining revisions, unless the part has a size limit.
+    /// Runs the next step of hashing the piece `part` on a worker. If revisions remain afterwards
+    /// and another worker is idle, that worker takes over half of them, unless the piece has a size
+    /// limit.
     ///
     /// @param begun the walk over the part; null before its first step
     private void step(Piece part, @Nullable HashWalk begun, Worker worker) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class HashWalk implements AutoCloseable {
   private static final Bytes NAME = Bytes.utf8("key");
 
-  /// The limits on the changes and the bytes that one step of the walk reads. Changes count whether
-  /// they are retained or not.
+  /// The limits on the number of changes and on the bytes that one step of the walk reads. Changes
+  /// that a compaction has discarded count towards the limit too.
   private static final int STEP = 5_000;
 
   private static final long STEP_BYTES = 2 << 20;
@@ -95,7 +95,8 @@ final class HashWalk implements AutoCloseable {
   /// Returns the hash of the whole store after the last step. This walk's [Piece] must cover the
   /// whole store.
   ///
-  /// @param later the finished walks over the revisions that this one has given away, in order
+  /// @param later the finished walks over the later revisions that were split off from this walk,
+  ///   in order
   StoreHash hash(List<HashWalk> later) {
     return new StoreHash(joined(later), revisions.compacted(), piece.last(), revisions.newest());
   }

@@ -68,7 +68,8 @@ public record Piece(long mod, int sub, long last, long older, long bytes) {
     return new Piece(otherMod, otherSub + 1, last, older, bytes);
   }
 
-  /// The piece that follows when all changes up to [#last] are read; null if none does.
+  /// Returns the piece with which the corruption check goes on to the older changes, once it has
+  /// read all changes up to [#last]; null if the check ends at [#last].
   @Nullable Piece afterLast() {
     return older == 0 ? null : new Piece(0, 0, older, 0, bytes);
   }

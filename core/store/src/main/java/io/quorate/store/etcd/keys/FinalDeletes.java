@@ -37,7 +37,7 @@ final class FinalDeletes {
 
   /// Adds a range to the keys that later operations use.
   ///
-  /// @return whether no key of the range was used so far
+  /// @return whether the range overlaps none of the ranges that were added before
   private boolean use(KeyRange range) {
     if (range.isEmpty()) {
       return true;

@@ -24,8 +24,8 @@ public final class Transaction {
   private final boolean responseNeeded;
   private final TxnPlan plan;
 
-  /// Says for each delete of the transaction whether it is final: see [FinalDeletes]. It is null
-  /// before the first delete of a range.
+  /// A bit for each delete of the transaction, which is set if no later operation uses the delete's
+  /// range: see [FinalDeletes]. The field is null before the first delete of a range.
   private @Nullable BitSet finalDeletes;
 
   private int deletes;
@@ -65,7 +65,8 @@ public final class Transaction {
     return TxnPlan.succeeds(txn, keys);
   }
 
-  /// Answers a read-only transaction.
+  /// Runs a read-only transaction against `keys`, and returns its outcome. It fails if the response
+  /// exceeds `budget`.
   public static Outcome read(
       Request.Txn txn, Keys keys, Meta.Revisions now, ResponseBudget budget) {
     var discarded =

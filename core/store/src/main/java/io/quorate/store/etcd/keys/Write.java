@@ -98,7 +98,7 @@ public final class Write {
   }
 
   /// Returns the given outcome, unless the response has exceeded its budget. In that case, returns
-  /// a cut answer or a failure.
+  /// an answer that is marked as cut short if the budget allows that, and otherwise a failure.
   Outcome checkResponse(Outcome outcome) {
     if (outcome instanceof Outcome.Done && budget.isExceeded()) {
       if (budget.isCut()) {
@@ -110,7 +110,7 @@ public final class Write {
     return outcome;
   }
 
-  /// Reverts all changes.
+  /// Removes this write's changes from the memtable, and drops its pending deletes.
   void undo() {
     memtable.undoTo(firstChange);
     pendingDeletes.clear();
@@ -224,7 +224,8 @@ public final class Write {
     return rules.slice().holds(size + found.size(), foundBytes);
   }
 
-  /// Makes a delete pending: counts its keys, but leaves their removal for later.
+  /// Deletes a range by means of a pending delete. The keys are counted now, and their changes are
+  /// written later.
   ///
   /// @param first the first of these keys
   private Outcome deleteLater(Request.DeleteRange delete, Bytes first, boolean responseNeeded) {
@@ -233,8 +234,8 @@ public final class Write {
     if (responseNeeded && delete.prevKv()) {
       try (var walk = keys.walk(range, Keys.NEWEST)) {
         while (walk.next() && previous.add(walk.found())) {
-          // The body is empty, because the loop's condition does the work: it adds the previous
-          // key-values until all are added or the budget is exceeded.
+          // The loop has no body. Its condition adds the previous key-values to the response, until
+          // all are added or the response budget is exceeded.
         }
       }
     }
@@ -250,7 +251,8 @@ public final class Write {
     size = Math.addExact(size, count);
   }
 
-  /// Deletes all keys of a lease. The limits for commands do not apply (etcd-157).
+  /// Deletes all keys of a lease. The limits on how much one command may change do not apply
+  /// (etcd-157).
   void revoke(long lease) {
     var found = new ArrayList<Found>();
     try (var walk = keys.attached(lease)) {
@@ -309,8 +311,8 @@ public final class Write {
   private Bytes deleteResponse(List<Found> found, boolean withPrevious) {
     var previous = ResponseRecords.whole(keys, Responses.DELETE_RECORDS, budget);
     for (int i = 0; withPrevious && i < found.size() && previous.add(found.get(i)); i++) {
-      // The body is empty, because the loop's condition does the work: it adds the previous
-      // key-values until all are added or the budget is exceeded.
+      // The loop has no body. Its condition adds the previous key-values to the response, until all
+      // are added or the response budget is exceeded.
     }
     return budget.isExceeded() ? Bytes.EMPTY : Responses.deleteRange(found.size(), previous);
   }

@@ -120,8 +120,8 @@ public final class Leases {
     return null;
   }
 
-  /// Adds or deletes a lease that comes from a snapshot, or from the etcd that the group follows. A
-  /// store has no observer while it is loaded.
+  /// Adds or deletes a lease that comes from a snapshot, or from the etcd that the group follows.
+  /// No lease observer is registered while a store is being loaded.
   ///
   /// @param ttlSeconds 0 deletes the lease
   public void load(long id, long ttlSeconds) {

@@ -21,10 +21,11 @@ public sealed interface Notice {
   /// most `nanos`.
   record Pause(long nanos) implements Notice {}
 
-  /// Ends the notice whose command has this position in the log.
+  /// Withdraws an earlier [Claim] or [Pause], which is identified by the log position of its
+  /// command.
   record Release(long position) implements Notice {}
 
-  /// An observer that is called while a notice is applied, also when the log is replayed.
+  /// Is told of each [Notice] when its command is applied, also when the log is replayed.
   interface Observer {
     void onNotice(long position, Notice notice);
   }

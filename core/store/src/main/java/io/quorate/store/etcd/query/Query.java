@@ -19,7 +19,8 @@ public interface Query<T> {
   /// @param revision the revision of the state
   T answer(Keys state, long revision);
 
-  /// The size of a result, if it may be large. A worker holds only a few large results at a time.
+  /// Returns the size of a result in bytes. A query whose results may be large overrides this
+  /// method, so that a worker holds only a few large results at a time.
   default long bytesOf(T result) {
     return 0;
   }

@@ -21,8 +21,9 @@ public final class ResponseRecords {
   /// The approximate memory that a key takes while the read of its value is deferred.
   private static final long DEFERRED_BYTES = 200;
 
-  /// The number of deferred value reads beyond which the values of a further batch of records are
-  /// deferred only if its keys take less memory than its encoded records would.
+  /// Until this many value reads are deferred, small values are deferred too. After that, the
+  /// values of a batch are deferred only if they are large, so that the batch's keys take less
+  /// memory than its encoded records would.
   private static final int MAX_DEFERRED_SMALL = 50_000;
 
   private final Keys keys;
@@ -109,8 +110,8 @@ public final class ResponseRecords {
     if (done.isEmpty() && !isLarge()) {
       return readPart();
     }
-    // The bytes of the last batch of records do not count towards the read's limit on its work,
-    // because one batch of any size is allowed.
+    // The size of the last batch of records is left out of the check against the read's work limit,
+    // because a read may always have one batch of any size.
     long bytesBeforeLastPart = deferredSize;
     endPart();
     if (!deferred.isEmpty()) {

@@ -48,8 +48,8 @@ public sealed interface Outcome {
       return new Done(revision, body.toBytes());
     }
 
-    /// Returns the number from an outcome that [#ofPosition] has created. It is a position in the
-    /// log or, for a step of a restore, the number of a group.
+    /// Decodes the number in the body of an outcome that [#ofPosition] has created. The number is a
+    /// position in the log or, for a step of a restore, the number of a group.
     public long position() {
       try {
         return new WireReader(body).u64();

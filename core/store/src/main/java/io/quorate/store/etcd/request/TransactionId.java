@@ -41,7 +41,8 @@ public record TransactionId(int coordinator, long session, long number)
             Long.parseUnsignedLong(parts[1], 16),
             Long.parseUnsignedLong(parts[2], 16));
       } catch (NumberFormatException e) {
-        // An invalid number is reported by the exception below.
+        // A part is not a valid hexadecimal number, so the IllegalArgumentException below is
+        // thrown.
       }
     }
     throw new IllegalArgumentException("\"%s\" is not the id of a transaction".formatted(text));

@@ -117,9 +117,9 @@ final class Answers {
     }
   }
 
-  /// How many slots of the ring belong to the sequence numbers up to this one. Loops count slots
-  /// instead of sequence numbers, because a number may be [Long#MAX_VALUE] and the loop would
-  /// overflow.
+  /// Returns how many slots of the ring buffer cover the unacknowledged sequence numbers up to
+  /// `number`. Loops count slots instead of sequence numbers, because a number may be
+  /// [Long#MAX_VALUE] and the loop would overflow.
   private int placesUpTo(long number) {
     return Math.clamp(number - acknowledged, 0, ring.length);
   }

@@ -42,7 +42,7 @@ public final class Sessions implements Subject.Digested {
   /// The largest size that is counted for one stored answer.
   public static final long LARGEST_ANSWER = ANSWER_OVERHEAD + StoredAnswer.MAX_BYTES;
 
-  /// Knows the users who have opened the sessions.
+  /// Is told when a session opens or ends, so that it can track which user owns each session.
   public interface Owners {
     void onSessionOpen(long session, Authority authority);
 
@@ -175,7 +175,7 @@ public final class Sessions implements Subject.Digested {
     return sessions.size();
   }
 
-  /// Whether the group has fewer sessions than the number that is always allowed, so that a further
+  /// Whether the group has fewer than `WriteLimits.RESERVED_SESSIONS` sessions, so that a further
   /// session may open even if the group is full.
   public boolean hasReserve() {
     return sessions.size() < WriteLimits.RESERVED_SESSIONS;
@@ -193,7 +193,8 @@ public final class Sessions implements Subject.Digested {
     boolean hasLevel = context.hasLevel(FeatureLevel.REVISION_FLOOR);
     var request = hasLevel ? asked : new SessionCommands.Open(lease, 0, 0);
     var grant = new Request.LeaseGrant(request.ttlSeconds(), lease);
-    // A session takes up space, so the alarms refuse it just as they refuse the grant of a lease.
+    // Opening a session is checked against the alarms as if it were the grant of a lease, because a
+    // session takes up space too.
     var failure = context.get(Alarms.class).refusal(grant);
 
     if (failure == Failure.NO_SPACE && hasLevel && hasReserve()) {
@@ -246,8 +247,8 @@ public final class Sessions implements Subject.Digested {
     return sessions.containsKey(id);
   }
 
-  /// Whether the fate of a command is final: it has taken effect, or it never can. Its session must
-  /// have been opened at some time.
+  /// Whether a session's command with this sequence number is settled: it has taken effect, or it
+  /// never can. The session must have been opened at some time, but may have ended since.
   public boolean isSettled(long id, long number) {
     var session = sessions.get(id);
     return session == null

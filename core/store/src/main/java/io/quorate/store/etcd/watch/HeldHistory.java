@@ -18,7 +18,7 @@ public final class HeldHistory {
   /// A read of the held history that proceeds in steps. Between the steps, the reader thread does
   /// other work.
   public interface Walk {
-    /// Returns the revision at which the walk begins.
+    /// Returns the revision of the first changes that this walk over the history reads.
     long from();
 
     /// Reads the next changes, continuing where the previous step ended. Runs on the reader thread.

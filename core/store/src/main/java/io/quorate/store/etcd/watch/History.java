@@ -31,7 +31,7 @@ public final class History implements AutoCloseable {
     return revisions.compacted();
   }
 
-  /// The newest revision of the state.
+  /// Returns the newest revision of the store state that this history reads.
   public long newest() {
     return revisions.newest();
   }

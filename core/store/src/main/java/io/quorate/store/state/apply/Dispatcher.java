@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Passes each command to its subject, which is the part of the state that the command changes, if
 /// the command's sender, its session and the kind of the group allow it.
 public final class Dispatcher {
-  /// Observes the changes of keys that this node has proposed in its own name, such as the expiry
-  /// of a lease.
+  /// Is told of the key changes made by commands that this node has proposed on its own behalf, not
+  /// for a client, such as the expiry of a lease.
   public interface OwnChanges {
     void onChange(CommandType type, long firstRevision, long lastRevision);
   }

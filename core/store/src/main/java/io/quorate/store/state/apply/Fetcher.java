@@ -153,7 +153,8 @@ public final class Fetcher {
   /// @return the cost of this work, as a number of scanned keys
   private long readAhead(EngineKeys from, ReadSet.Range range) {
     if (spans.hasMoreKeys(range.keys(), readAheadKeys)) {
-      // reading ahead is skipped, because a worker will prepare the command with this range anyway
+      // The range is not read ahead, because it has so many keys that a worker will prepare its
+      // command anyway.
       return 1;
     }
     var found = new ArrayList<Found>();

@@ -79,7 +79,7 @@ public final class ReadSet implements Action.Reads {
           Action.of(request).declareReads(readSet);
         }
       } catch (MalformedException e) {
-        // The command will fail without reading anything.
+        // A malformed command needs no data, because it will fail without reading anything.
       }
       readSet.commands++;
     }
@@ -179,10 +179,10 @@ public final class ReadSet implements Action.Reads {
     }
   }
 
-  /// Whether a transaction would succeed now, as far as the keys in memory tell. A compare-and-swap
-  /// reads the value of its key only if the compare fails, so the value need not be fetched for a
-  /// transaction that will succeed. If an earlier command makes the compare fail after all, the
-  /// value is in the memtable, or is read when it is needed.
+  /// Whether the keys in memory show that all compares of a transaction hold now. This saves a
+  /// fetch: a compare-and-swap reads its key's value only if the compare fails. If an earlier
+  /// command makes the compare fail after all, the value is in the memtable, or is read when it is
+  /// needed.
   private boolean willSucceed(Request.Txn txn) {
     for (var compare : txn.compares()) {
       if (!compare.keys().isSingle()

@@ -53,7 +53,8 @@ final class ScanBudget {
     }
   }
 
-  /// How many keys the current entry of a scan counts as, depending on its size.
+  /// Returns how many keys of the budget it costs to scan the entry at which a walk stands. The
+  /// cost is one, plus more for a long key and, if the value is read, for a large value.
   static int cost(Keys.Walk at, boolean withValue) {
     return 1 + at.key().length() / KEY_BYTES + (withValue ? at.version().size() / VALUE_BYTES : 0);
   }

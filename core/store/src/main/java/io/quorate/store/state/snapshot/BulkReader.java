@@ -44,7 +44,8 @@ final class BulkReader implements AutoCloseable {
   /// The kind of the item that was last read from the image.
   private int kind = BulkImage.FILE;
 
-  // This field and the next three track the entries of the current family.
+  // This field and the next three hold the progress of loading the entries of the current column
+  // family.
   private @Nullable Bytes lastKey;
   private Batch first = new Batch();
   private long bytes;

@@ -67,7 +67,7 @@ final class ImageReader {
     return ended;
   }
 
-  /// The head of the complete image.
+  /// Checks that the whole image has been read, and returns its header.
   ///
   /// @throws MalformedException if pieces are missing
   ImageFormat.Head end() throws MalformedException {

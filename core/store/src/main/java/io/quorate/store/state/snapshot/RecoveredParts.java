@@ -41,7 +41,7 @@ public final class RecoveredParts {
         txn -> txn.success().forEach(op -> versions.put(TransactionPart.keyOf(op), ABSENT)));
   }
 
-  /// Takes the next bytes of the snapshot.
+  /// Adds the next chunk of the snapshot file that is being converted.
   public void add(Bytes chunk) throws MalformedException {
     chunks.add(chunk);
   }

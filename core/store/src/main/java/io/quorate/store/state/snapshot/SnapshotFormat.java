@@ -36,7 +36,7 @@ public final class SnapshotFormat {
   /// @param protection the access control that protected the group. It is recorded from
   ///   [FeatureLevel#REVISION_FLOOR] on
   public record Head(long cluster, long newest, long compacted, Protection protection) {
-    /// The protections, indexed by their codes in the file.
+    /// The [Protection] values. The index of each is its code in a snapshot file.
     private static final List<Protection> PROTECTIONS =
         List.of(Protection.NONE, Protection.LOGIN, Protection.CERTIFICATE);
 

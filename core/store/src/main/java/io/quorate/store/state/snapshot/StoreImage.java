@@ -45,14 +45,15 @@ public final class StoreImage extends EngineImage {
 
   private final PieceChain chain = new PieceChain();
 
-  /// How many changes have been read or skipped so far, and the total length of all items read or
-  /// skipped.
+  /// The progress through the image: `count` is the number of changes read or skipped so far, and
+  /// `position` is the byte offset after all items read or skipped.
   private long count;
 
   private long position;
 
-  /// The position at which the current piece ends: its last item is the first one that reaches this
-  /// position. The number of pieces therefore follows from the total length of the items.
+  /// The byte offset in the image at which the current piece should end. The piece ends with the
+  /// first item that reaches this offset, so the number of pieces follows from the total length of
+  /// the items.
   private long pieceEnd;
 
   /// The position of the image's end marker; -1 until the image has been measured.
@@ -137,7 +138,7 @@ public final class StoreImage extends EngineImage {
     return null;
   }
 
-  /// The number of the pieces, and the sum of their lengths.
+  /// The measured size of an image: the number of its pieces, and their total length in bytes.
   record Length(long pieces, long bytes) {}
 
   private Length endMeasuring(long end, long changes, int pieceBytes) {
@@ -161,8 +162,8 @@ public final class StoreImage extends EngineImage {
     }
   }
 
-  /// Returns the next piece of the image. A piece is empty if an item of an earlier piece already
-  /// extends past this piece's end.
+  /// Returns the next piece of the image. A piece has no items if a large item in an earlier piece
+  /// already extends past the offset at which this piece should end.
   @Override
   public synchronized @Nullable Bytes next(int bytes) {
     if (chain.hasEnded() || isClosed()) {

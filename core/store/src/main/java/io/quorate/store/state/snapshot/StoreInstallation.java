@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Fills a new engine with the pieces of an image, in the [ImageFormat] or as a [BulkImage].
 public final class StoreInstallation implements Installation, ImageReader.Sink {
-  /// The size at which a batch is written to the engine, as a multiple of the size of one append to
-  /// a value file. Batches are that large because each one needs an fsync.
+  /// The received changes are written to the engine in batches of `APPENDS * appendBytes` bytes,
+  /// where `appendBytes` is the least size of an append to a value file. Batches are that large
+  /// because each one needs an fsync.
   private static final int APPENDS = 4;
 
   private final Engines engines;
@@ -76,7 +77,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     return directory;
   }
 
-  /// Returns the reader that tracks the pieces received so far.
+  /// Returns the [ImageReader] that has validated the pieces received so far.
   ImageReader pieces() {
     return pieces;
   }
@@ -211,7 +212,8 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     return head.at();
   }
 
-  /// Whether the history is the log of a user's state machine.
+  /// Whether the received store is the log of a user's state machine, which shows in its
+  /// `MachineHead` key.
   boolean holdsMachine() {
     return new EngineKeys(engine()).live(MachineHead.KEY, Keys.NEWEST) != null;
   }
@@ -230,7 +232,8 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     SessionRemoval.from(engine());
     restartLeases();
     boolean hasPolicy = RestoredPolicy.fromSnapshot(engine(), groups::exists);
-    // Earlier versions must not open a store with users, value files, or a directory of groups.
+    // The store keeps the image's feature level if it has users, value files, or a directory of
+    // groups, because earlier versions must not open such a store.
     boolean needsLevel = hasPolicy || usesValueFiles() || !groups.equals(GroupDirectory.EMPTY);
     Meta.putFeatureLevel(batch, revisions.neededLevel(needsLevel ? head.featureLevel() : 0));
     putGroups(groups);

@@ -41,7 +41,8 @@ public final class LiveKeyCache {
   private boolean hasOverflowed;
   private Extent extent = Extent.UNKNOWN;
 
-  /// Keys that are being read from the engine and were not flushed since.
+  /// The keys that are being read from the engine, except those that a flush has changed since
+  /// their read began.
   private final Set<Bytes> fetching = new LinkedHashSet<>();
 
   /// A cache that shares no limit with others.
@@ -169,8 +170,8 @@ public final class LiveKeyCache {
     }
   }
 
-  /// Whether the cache holds all live versions, and would fit into the capacity `other` with room
-  /// to grow.
+  /// Whether the cache holds all live versions, and its contents would also fit into a cache of the
+  /// size `other`, with room to grow.
   boolean fitsEasilyInto(CacheShares.Size other) {
     return extent == Extent.ALL
         && versions.recordBytes() <= other.versionBytes() / 2

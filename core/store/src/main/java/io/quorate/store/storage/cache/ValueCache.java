@@ -101,9 +101,9 @@ final class ValueCache {
 
   /// Handles a change of a key, by replacing its value if the key is cached.
   ///
-  /// Watchers may need the previous value at each change, so a key that changes often moves to the
-  /// frequent segment. A key counts as changing often if that segment could hold one value of this
-  /// size for each revision since the key's last change.
+  /// A key that changes often moves to the frequent segment, because watchers may need its previous
+  /// value at each change. A key counts as changing often if the number of revisions since its last
+  /// change, times the size of its cache entry, is within that segment's capacity.
   void onChange(Bytes key, Version version, Bytes keyValue) {
     var earlier = recent.entries.get(key);
     long revisions = earlier == null ? 0 : version.mod() - earlier.version.mod();

@@ -64,7 +64,8 @@ final class VersionPage {
     return bytes;
   }
 
-  /// The index of a key's record.
+  /// Returns the index of a key's record in the page, or [#MISSING] if the page does not hold the
+  /// key.
   private static int find(byte[] page, int hash, Bytes key) {
     int mark = mark(hash, key.length());
     int start = page.length;

@@ -267,7 +267,8 @@ public final class HeapEngines implements Engines {
       this.state = slot.durable;
     }
 
-    /// The state that a crash leaves.
+    /// Returns the state in which the engine would reopen after a crash now: the last synced state,
+    /// plus the later batches that the [Medium] lets survive.
     State found() {
       int found = medium.batchesFound(written.size());
       return found == 0 ? slot.durable : written.get(found - 1);

@@ -56,7 +56,8 @@ public final class LimitedView implements EngineView {
     return limited;
   }
 
-  /// Allows `steps` steps of work from now on. The read ends earlier if `isAbandoned` becomes true.
+  /// Resets the limit, so that reads may do `steps` more cursor steps of work. A read is aborted
+  /// earlier if `isAbandoned` becomes true.
   public void allow(long steps, BooleanSupplier isAbandoned) {
     this.isAbandoned = isAbandoned;
     stepsLeft = steps;

@@ -26,8 +26,8 @@ public final class SharedEngine {
 
   /// Wraps an open engine. The caller counts as its first user.
   ///
-  /// @param engine the open engine in `directory`
-  /// @param storage closes the engine in the end
+  /// @param engine the engine, which is already open in `directory`
+  /// @param storage the worker that closes the engine once its last user has released it
   public SharedEngine(Engines engines, Worker storage, String directory, Engine engine) {
     this.engines = engines;
     this.storage = storage;

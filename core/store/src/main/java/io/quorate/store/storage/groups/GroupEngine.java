@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// The engine of one directory of a group. Its entries are in the shared engine until they are
 /// large, and then migrate to a separate engine. Its value files stay where they are.
 final class GroupEngine implements Engine {
-  /// How often the size of a group's entries is measured. A new measurement is made whenever the
-  /// bytes written since the last one reach the size at which a group migrates to a separate
-  /// engine, divided by this number.
+  /// Sets how often the size of a group's entries is measured: once per `largeBytes / MEASUREMENTS`
+  /// written bytes, where `largeBytes` is the size at which a group migrates to a separate engine.
   private static final int MEASUREMENTS = 16;
 
   /// The factor by which the bytes of [long keys][Layout#LONG_KEY_BYTES] are multiplied when
@@ -42,7 +41,8 @@ final class GroupEngine implements Engine {
 
   private volatile @Nullable EngineCopy migration;
 
-  /// The size of the entries if they are due to migrate to a separate engine; otherwise 0.
+  /// The measured size of the group's entries if the group is large enough to migrate to a separate
+  /// engine and has not done so yet; otherwise 0.
   private volatile long dueBytes;
 
   /// Whether a crash has left entries in the shared engine that were already migrated to the
@@ -167,8 +167,9 @@ final class GroupEngine implements Engine {
     }
   }
 
-  /// Takes a step of the migration. Damaged data only cancel the migration, because damage stops a
-  /// node only when a client or a command needs those data.
+  /// Copies the next entries from the shared engine to the group's separate engine. If the copy
+  /// finds damaged data, the migration is cancelled and the node keeps running, because damage
+  /// stops a node only when a client or a command needs the damaged data.
   private void step(EngineCopy running) {
     try {
       running.step(separate.limits().stepBytes());

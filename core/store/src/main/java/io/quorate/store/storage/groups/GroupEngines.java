@@ -109,7 +109,8 @@ public final class GroupEngines {
     return new OfGroup(group, disk);
   }
 
-  /// Deletes whatever is still stored of the groups with numbers from `from` to `to` (exclusive).
+  /// Deletes whatever is still stored of the groups whose numbers are at least `from` and less than
+  /// `to`.
   public void deleteRemains(int from, int to) {
     var start = Location.prefixOf(from);
     var end = Location.prefixOf(to);

@@ -33,8 +33,9 @@ final class Part extends PartView implements Engine {
     }
   }
 
-  /// Writes the directory's marker if it is missing. That happens at the first write, not when the
-  /// part is opened, because the loop opens a part and must not write.
+  /// Records the directory in the shared engine by writing its marker, if that is missing. This
+  /// happens at the first write, not when the directory is opened, because the node loop opens it
+  /// and must not write.
   private void markIfNew() {
     if (!isMarked && shared.get(Family.META, location.marker()) == null) {
       mark(Bytes.EMPTY);
@@ -42,7 +43,8 @@ final class Part extends PartView implements Engine {
     isMarked = true;
   }
 
-  /// Sets the value of the directory's marker.
+  /// Writes the directory's marker, the `META` entry that records the directory in the shared
+  /// engine, with the given value.
   void mark(Bytes value) {
     var batch = new Batch();
     batch.put(Family.META, location.marker(), value);

@@ -91,7 +91,8 @@ public final class DeleteSlice {
 
   /// Adds the deletion of one key to the slice's batch.
   ///
-  /// @param isNewest false if a later put has moved the old version to the history
+  /// @param isNewest whether `old` is still the key's live version in the engine; false if a later
+  ///   put has moved it to the history
   private void add(Found old, Version delete, boolean isNewest) {
     var key = old.key();
     var escaped = Layout.escaped(key);
@@ -101,9 +102,9 @@ public final class DeleteSlice {
       batch.remove(Family.IDX, Layout.newest(escaped));
       newest.put(key, new Change(key, version, keyValue, null, old.version()));
     }
-    // A version that was written in the delete's own revision is not discarded here. The purge of
-    // compacted versions still has to visit that version, in order to find the older version that
-    // it replaced.
+    // A version that was written in the same revision as the delete is kept even after a
+    // compaction. The purge of compacted versions still has to visit it, in order to find the older
+    // version that it replaced.
     if (isCompacted && old.version().mod() < delete.mod()) {
       discard(escaped, old.version(), isNewest);
     } else {
@@ -116,8 +117,8 @@ public final class DeleteSlice {
     }
     if (old.version().lease() != 0) {
       var attached = Layout.attached(old.version().lease(), key);
-      // The entry that attaches the key to the lease must stay if a later put with the same lease
-      // has overwritten it.
+      // A later put may have attached the key to the same lease again, and so overwritten this
+      // lease entry. In that case the entry must stay.
       if (isNewest
           || Objects.equals(
               Version.CODEC.encode(old.version()), engine.get(Family.META, attached))) {

@@ -21,8 +21,8 @@ import java.util.Collection;
 final class HiddenVersions {
   private HiddenVersions() {}
 
-  /// Adds to a memtable's batch its pending deletes, and the moves of the hidden versions that its
-  /// puts replace.
+  /// Adds a memtable's pending deletes to the batch that flushes it. If one of its puts replaces a
+  /// version that a pending delete hides, the batch also moves that version to the key's history.
   ///
   /// @param engine the state before the batch
   /// @return the last change of each key, with the version that it replaces in the engine

@@ -82,8 +82,9 @@ public final class LayeredKeys implements Keys {
     if (range.isSingle() || range.isEmpty() || !(engine instanceof SpannedKeys)) {
       return Keys.super.count(range, revision);
     }
-    // This code takes the engine's count, and corrects it for the changes in the memtables.
-    // [SpannedKeys] read from a snapshot, so no flush can change the engine's count in between.
+    // The engine counts its keys, and the loop corrects that count for each key that the memtables
+    // have changed. [SpannedKeys] read from a snapshot, so no flush can change the engine's count
+    // in between.
     long count = engine.count(range, revision);
     for (var key : memtables.keys(range)) {
       count += live(key, revision) == null ? 0 : 1;

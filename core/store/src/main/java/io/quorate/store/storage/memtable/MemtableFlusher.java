@@ -60,7 +60,8 @@ public final class MemtableFlusher {
   /// The callbacks that each get a snapshot of the engine once the active memtable is flushed.
   private final List<Consumer<Engine.Snapshot>> snapshotTakers = new ArrayList<>();
 
-  /// The number of the active memtable.
+  /// The sequence number of the active memtable, by which a waiting action names the flush that it
+  /// needs.
   private long activeNumber = 1;
 
   private int commands;
@@ -183,9 +184,9 @@ public final class MemtableFlusher {
     await(true, action);
   }
 
-  /// Takes a snapshot that contains everything applied so far, and the command that is being
-  /// applied. The snapshot is taken before the storage does any work for a compaction by that
-  /// command or a later one.
+  /// Takes a snapshot of the engine that contains everything applied so far, including the command
+  /// that is being applied. If that command or a later one is a compaction, the snapshot is taken
+  /// before the storage starts any work for it.
   ///
   /// @param taker runs on the loop, and has to close the snapshot
   public void takeSnapshot(Consumer<Engine.Snapshot> taker) {
@@ -195,7 +196,7 @@ public final class MemtableFlusher {
     } else if (isFlushed()) {
       taker.accept(engine.engine().snapshot());
     } else {
-      // the worker takes the snapshot right after the running flush
+      // The storage worker takes the snapshot directly after the flush that is in progress.
       engine.run(storage, Engine::snapshot, taker);
     }
   }
@@ -212,8 +213,8 @@ public final class MemtableFlusher {
     }
   }
 
-  /// Whether the memtable has to be flushed before the next entry is applied. This is the case
-  /// while a caller waits for a flush that ends between two entries. Without this rule, every
+  /// Whether the memtable has to be flushed before the next log entry is applied, because a caller
+  /// waits for the engine to reach a boundary between two entries. Without this rule, every
   /// memtable might end within an entry, and the caller would wait forever.
   public boolean mustFlushFirst() {
     return dirty && !isWithinEntry() && waiters.stream().anyMatch(Waiter::betweenEntries);
@@ -291,8 +292,8 @@ public final class MemtableFlusher {
       if (waiter.memtable > number || (waiter.betweenEntries && !betweenEntries)) {
         return false;
       } else if (waiter.betweenEntries) {
-        // The waiters that need an engine without a partly applied log entry run first, because the
-        // other waiters may start a flush that ends in the middle of an entry.
+        // Actions that require the engine to be between two log entries run first, because the
+        // other waiting actions may start a flush that ends in the middle of an entry.
         due.addFirst(waiter);
       } else {
         due.addLast(waiter);

@@ -23,8 +23,8 @@ public final class Memtables {
   private @Nullable Memtable flushing;
   private final SharedBudget.Part room;
 
-  /// The applied deletes that are not completely written. Each is listed with its whole range,
-  /// including the keys that are already written.
+  /// The deletes that are applied, but whose changes are not all written to the engine yet. Each is
+  /// listed with its original key range, including the keys whose changes are already written.
   private PendingDeletes pending = PendingDeletes.NONE;
 
   /// Creates memtables that share no memory limit with other groups.

@@ -34,7 +34,8 @@ public record Change(
     return last == null || last.isDelete() ? null : last;
   }
 
-  /// The change that created a version, among this one and its predecessors; null if there is none.
+  /// Searches this change and the earlier changes of its key for the one that created the version
+  /// `sought`; null if there is none.
   public @Nullable Change of(Version sought) {
     var change = upTo(sought.mod());
     while (change != null

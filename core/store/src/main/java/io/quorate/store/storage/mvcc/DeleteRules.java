@@ -10,7 +10,7 @@ import io.quorate.base.FeatureLevel;
 ///   result, so it may differ between replicas
 /// @param countsLeases whether the pending delete of a lease has to state the number of its keys
 public record DeleteRules(boolean isUnlimited, Slice slice, boolean countsLeases) {
-  /// The limit on the changes that a delete keeps in memory.
+  /// Limits the number and size of the changes that a delete keeps in memory at a time.
   ///
   /// @param bytes the total length of their keys
   public record Slice(int keys, long bytes) {

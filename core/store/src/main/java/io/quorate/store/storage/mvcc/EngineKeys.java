@@ -300,8 +300,8 @@ public class EngineKeys implements Keys {
     /// The last key whose index entries the walk has read; null at the start.
     private @Nullable Bytes done;
 
-    /// How many entries to step over before the next seek. After a key with many entries, the next
-    /// key probably has many too.
+    /// How many index entries of a key the walk steps over before it seeks instead. This drops to 1
+    /// after a key with many entries, because the next key probably has many too.
     private int nexts = NEXTS_BEFORE_SEEK;
 
     IndexWalk(KeyRange range, long revision, boolean withDeleted, EngineView view) {

@@ -58,7 +58,7 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
     return to != null && to.compareTo(from) <= 0;
   }
 
-  /// A view of the entries whose keys are in this range.
+  /// Returns a view of those entries of the map `all` whose keys are in this range.
   public <V> NavigableMap<Bytes, V> select(NavigableMap<Bytes, V> all) {
     if (isEmpty()) {
       return new TreeMap<>();

@@ -72,7 +72,8 @@ public final class KeyValues {
     }
   }
 
-  /// Whether these bytes are the message of a change that has created its key.
+  /// Whether an encoded `mvccpb.KeyValue` belongs to the change that created its key; false if the
+  /// bytes are malformed.
   public static boolean isCreation(Bytes keyValue) {
     try {
       return version(keyValue, 0).isCreation();

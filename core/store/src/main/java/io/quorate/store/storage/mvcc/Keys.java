@@ -109,7 +109,7 @@ public interface Keys {
     }
   }
 
-  /// A walk that stores the current key and version.
+  /// A base class for walks, which holds the current key and its version.
   abstract class AbstractWalk implements Walk {
     private @Nullable Found current;
 

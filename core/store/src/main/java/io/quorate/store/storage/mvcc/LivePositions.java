@@ -50,8 +50,9 @@ public final class LivePositions implements AutoCloseable {
     this.capacity = capacity;
   }
 
-  /// Whether [#contains] can tell if the change at this position was live. If it cannot yet, this
-  /// method advances the scan of the index by one step.
+  /// Whether the slice in memory covers the change at `mod` and `sub`, so that [#contains] can tell
+  /// if that change was live. If it does not, this method advances the scan of the index by one
+  /// step, unless the limit on slices is reached.
   boolean covers(long mod, int sub) {
     if (scan == null && isInSlice(positionOf(mod, sub))) {
       return true;
@@ -66,7 +67,8 @@ public final class LivePositions implements AutoCloseable {
     return Arrays.binarySearch(positions, 0, count, positionOf(mod, sub)) >= 0;
   }
 
-  /// Packs a revision and a place within it into one position, relative to the current slice.
+  /// Packs a revision and a sub-revision into one number, which is relative to the first revision
+  /// of the slice in memory.
   ///
   /// @return -1 if the revision is before the slice, or too far from its start
   private long positionOf(long mod, int sub) {

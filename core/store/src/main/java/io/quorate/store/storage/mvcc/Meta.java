@@ -114,8 +114,8 @@ public final class Meta {
       return hasGap() ? Math.max(otherwise, FeatureLevel.REVISION_FLOOR.number()) : otherwise;
     }
 
-    /// The revision that lies a number of writes before the newest one. The gap is skipped, because
-    /// it has no writes.
+    /// Returns the revision that the store had `writes` writes ago. The revisions in the gap that a
+    /// restore has left do not count, because no write has them.
     public long before(long writes) {
       long revision = newest - writes;
       return revision < gap.floor() ? revision - (gap.floor() - gap.last()) : revision;
@@ -303,9 +303,9 @@ public final class Meta {
     }
   }
 
-  /// Stores the total size of the versions as it is counted for the quota. The store must have the
-  /// level [FeatureLevel#ACCOUNTS], because an earlier release would write to the store without
-  /// updating that size.
+  /// Stores the total size of the versions, as counted for the quota. The store must have the
+  /// feature level [FeatureLevel#ACCOUNTS], which keeps earlier releases from writing to the store
+  /// without updating this total.
   public static void putCountedBytes(Batch batch, long bytes) {
     batch.put(Family.META, MetaKey.COUNTED_BYTES.key(), NUMBER_CODEC.encode(bytes));
   }

@@ -60,8 +60,8 @@ public record PendingDelete(
     return count != UNCOUNTED;
   }
 
-  /// Whether this delete removes this live version of a key, provided that no earlier delete has
-  /// removed it.
+  /// Whether the given live version of a key falls under this delete. Earlier deletes, which may
+  /// already have removed the version, are not considered.
   boolean covers(Bytes key, Version version) {
     return (version.mod() < revision || (version.mod() == revision && version.sub() < sub))
         && !version.isDelete()

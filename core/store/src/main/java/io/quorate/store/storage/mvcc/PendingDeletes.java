@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The deletes of a state whose changes are not all written. They work like range tombstones: a
-/// read finds a deleted key's last version in the engine, and these deletes hide it.
+/// The deletes that are applied to a store, but whose changes are not all written to the engine
+/// yet. They work like range tombstones: the engine still has a deleted key's last version, and
+/// these deletes hide it from reads.
 ///
 /// @param all the deletes in the order of their changes. They are written in this order too
 public record PendingDeletes(List<PendingDelete> all) {
@@ -28,8 +29,8 @@ public record PendingDeletes(List<PendingDelete> all) {
   /// pending deletes.
   public void store(PendingDeletes before, Batch batch) {
     var stored = before.all.reversed();
-    // The deletes are numbered from the last one, so that removing the first, finished one does not
-    // renumber the others.
+    // The stored deletes are numbered backwards, with 0 for the newest one. So removing the oldest
+    // one when it is finished does not renumber the others.
     var wanted = all.reversed();
     for (int number = 0; number < Math.max(stored.size(), wanted.size()); number++) {
       var delete = number < wanted.size() ? wanted.get(number) : null;
@@ -70,7 +71,7 @@ public record PendingDeletes(List<PendingDelete> all) {
     return new PendingDeletes(all.subList(0, all.indexOf(delete)));
   }
 
-  /// Whether a stored version of a key is deleted at a revision.
+  /// Whether a pending delete hides a stored version of a key from a read at `revision`.
   public boolean hides(Bytes key, Version version, long revision) {
     return deleteOf(key, version, revision) != null;
   }
@@ -93,14 +94,14 @@ public record PendingDeletes(List<PendingDelete> all) {
     return delete == null ? stored : Version.deleted(delete.revision(), delete.sub());
   }
 
-  /// Whether one of the stored keys of a range may be deleted at a revision.
+  /// Whether a pending delete may hide any stored key of a range from a read at `revision`.
   public boolean mayHide(KeyRange range, long revision) {
     return !isEmpty()
         && all.stream()
             .anyMatch(delete -> delete.revision() <= revision && delete.range().overlaps(range));
   }
 
-  /// Whether all stored keys of a range are deleted at a revision.
+  /// Whether a single pending delete hides all stored keys of a range from a read at `revision`.
   ///
   /// @param lastChange a revision after which no live key of the range was changed
   public boolean hidesAll(KeyRange range, long lastChange, long revision) {

@@ -81,7 +81,8 @@ public final class RetainedChanges implements AutoCloseable {
     return mod <= end;
   }
 
-  /// Whether the engine holds no change that a compaction has discarded.
+  /// Whether the purge has caught up with the compaction, so that every change in the engine is a
+  /// retained one.
   public boolean retainsAllStored() {
     return isRemoved;
   }

@@ -23,8 +23,8 @@ public final class HeldStates {
     BACKUP
   }
 
-  /// The divisor that limits the loss of free space while an old state of the store is held open. A
-  /// disk that is already short of room may lose at most its reserve divided by this number.
+  /// While an old state of the store is held open, a disk that is already short of room may lose
+  /// free space of at most `1 / RESERVE_PART` of its reserve.
   private static final int RESERVE_PART = 4;
 
   /// One held state, with the sizes of the store and the disk at the time when the state was taken.
@@ -74,8 +74,9 @@ public final class HeldStates {
   /// @param quotaBytes the group's quota; negative if there is none
   /// @param slackBytes the amount of dead space in value files that does not count
   public void limit(long quotaBytes, long slackBytes) {
-    // A state also keeps the files that a rewrite has replaced. Only a later measurement shows how
-    // many of those files the release of a state has freed, so just one state is released here.
+    // A held state also keeps obsolete files on disk, which a rewrite has replaced. Only one state
+    // is released for that reason per call, because it takes a later measurement to see how many of
+    // those files the release has freed.
     if (isTooMuch(account.sizes().held() - slackBytes, quotaBytes)) {
       giveUpOne();
     }
@@ -93,8 +94,9 @@ public final class HeldStates {
             || (holds.size() > 1 && quotaBytes >= 0 && bytes > quotaBytes));
   }
 
-  /// Returns an upper bound for the size of the purged versions that the held states keep on disk.
-  /// Each version is counted once, for the last state that was taken before the version was purged.
+  /// Returns an upper bound for the disk space of the versions that are purged, but that the held
+  /// states (open snapshots) still keep. Each version is counted once, for the last state that was
+  /// taken before the version was purged.
   private long keptBytes() {
     long bytes = 0;
     long purged = account.sizes().purged();

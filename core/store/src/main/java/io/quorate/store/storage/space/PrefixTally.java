@@ -124,8 +124,8 @@ public final class PrefixTally {
     parent.historyBytes += closed.historyBytes;
     var size = closed.size();
     parent.lastChildBytes = size.bytes();
-    // A prefix is listed only if it is larger than its last child. Otherwise it would just repeat
-    // the row of its single child.
+    // A prefix is listed only if it holds more bytes than its last child (the last longer prefix
+    // under it). Otherwise that child is its only one, and the list would show the same data twice.
     if (size.bytes() > closed.lastChildBytes) {
       rank(size, byBytes);
       if (size.keys > 1) {

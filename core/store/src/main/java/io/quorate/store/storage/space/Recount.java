@@ -27,8 +27,9 @@ public final class Recount extends BackgroundJob {
   /// end.
   private @Nullable Bytes next = Bytes.EMPTY;
 
-  /// The versions that this job has counted so far, minus those that the account had already
-  /// counted when the snapshot was taken.
+  /// The versions that the [SpaceAccount] lacks, as far as they are counted yet. This is the sum of
+  /// the versions read from the snapshot so far, minus the account's own sum at the time of the
+  /// snapshot.
   private VersionSum missing = VersionSum.NONE;
 
   public Recount(SharedEngine engine, Worker storage, SpaceAccount account) {

@@ -20,9 +20,8 @@ import java.util.Map;
 /// granted to them, the removal pauses, and the engine rewrites the key range that the round has
 /// touched. That frees both the markers and the entries.
 public final class RemovalPacer {
-  /// The divisor that limits one step of removing old versions from a disk that is short of room.
-  /// The keys of a step may take at most the group's share of the space for tombstones, divided by
-  /// this number.
+  /// On a disk that is short of room, the keys that one step removes may total at most `1 /
+  /// STEP_PART` of the group's share of the space for tombstones.
   private static final int STEP_PART = 4;
 
   /// The initial limit on a pause of the removal, in ticks. A round of removals and its rewrite
@@ -104,8 +103,9 @@ public final class RemovalPacer {
     markerBytes = 0;
   }
 
-  /// Counts the tombstone of one removed entry, and extends the key range to rewrite. `REV` is not
-  /// rewritten, because its keys are short, and may be scattered over all its files.
+  /// Counts the tombstone of one removed entry, and extends the key range that the engine will
+  /// rewrite to free the space. The family `REV` is left out of that range, because its keys are
+  /// short, and may be scattered over all its files.
   private void add(Batch.Operation removal) {
     markerBytes += removal.key().length();
     if (removal.family() != Family.REV) {
@@ -138,9 +138,9 @@ public final class RemovalPacer {
     }
   }
 
-  /// Whether the removal of old versions is paused although the pause cannot free any space. That
-  /// is the case if the engine's last rewrite has freed nothing, or if too little disk space is
-  /// granted to the removal's tombstones.
+  /// Whether the removal of old versions is paused, but waiting cannot free any space. That is so
+  /// if the engine's last rewrite has freed nothing, or if too little disk space is granted to the
+  /// removal's tombstones.
   public boolean isStarved() {
     return !waiters.isEmpty()
         && (pauseTicks > MIN_PAUSE_TICKS || disk.shareOf(Purpose.MARKERS) < STEP_PART);

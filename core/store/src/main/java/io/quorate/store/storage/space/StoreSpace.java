@@ -73,8 +73,9 @@ public final class StoreSpace {
         _ -> then.run());
   }
 
-  /// The space that is worth reclaiming; 0 unless the store takes more than twice its counted size
-  /// plus `slackBytes`.
+  /// Returns how many bytes of dead space are worth reclaiming by a rewrite. The result is 0 unless
+  /// the store's size on disk exceeds twice the size that is counted for the quota, plus
+  /// `slackBytes`.
   ///
   /// Long keys take more space than their counted size, so a store may exceed that limit even
   /// directly after a rewrite. Therefore the store must also have changed in proportion to its size

@@ -38,12 +38,12 @@ final class CachedSpan {
   /// The heap use of an instance, in addition to its packed versions.
   private static final int OVERHEAD = 64;
 
-  /// A span leaves the cache when it has not been read for this many units of age. Each minute and
-  /// each merge of its arrays counts as one unit.
+  /// The limit on the age of a cached span, by which spans that nobody reads leave the cache. The
+  /// age rises by one each minute and at each merge of the span's arrays, and a read resets it.
   private static final int MAX_AGE = 8;
 
-  /// The number of minutes and merges since the span was last read. All successive instances of a
-  /// cached span share this counter.
+  /// The age of a cached span. It rises by one each minute and at each merge of the span's arrays,
+  /// and a read resets it. All successive instances of a cached span share this counter.
   private static final class Age {
     private volatile int value;
   }

@@ -46,7 +46,8 @@ public final class SpanCopy {
 
   /// Reads back the spans that a [Writer] has written.
   public static final class Reader {
-    /// The spans that have been read so far. The last one has an open end.
+    /// The spans that have been read so far. The key range of the last one has no upper bound,
+    /// until the start of the next span is read.
     private final List<Span> spans = new ArrayList<>();
 
     /// Reads the next span of an image.

@@ -30,7 +30,7 @@ public final class SpanLoader extends BackgroundJob {
     this.spans = spans;
   }
 
-  /// Counts the time until the cached spans next age, and starts the job if it has work. Call this
+  /// Advances the timer that ages the cached spans, and starts the job if it has work. Call this
   /// method about once a second.
   public void tick() {
     seconds += spans.cachedBytes() > 0 ? 1 : 0;

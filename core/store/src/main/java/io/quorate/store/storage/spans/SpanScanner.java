@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///   slowed a read.
 /// - After a compaction, small neighbours are merged.
 public final class SpanScanner extends BackgroundJob {
-  /// The number of keys that one step of the scan reads, given as a number of spans of the usual
-  /// size.
+  /// One step of the scan reads about `STEP_SPANS * spanKeys` keys, which is this many spans of the
+  /// usual size.
   private static final int STEP_SPANS = 16;
 
   /// A step of the scan also ends after this many bytes of keys, because a key may be as long as a
@@ -162,8 +162,9 @@ public final class SpanScanner extends BackgroundJob {
       return keysLeft <= 0 || bytesLeft <= 0;
     }
 
-    /// Replaces a span by spans with exact summaries. If the step ends first, the rest of the span
-    /// keeps what was known about it.
+    /// Scans the keys of a span, and replaces the span by one or more spans with exact summaries.
+    /// If the step reaches its limit first, the unscanned rest becomes a span that keeps what was
+    /// known about it.
     ///
     /// @return the end of the scanned keys
     private @Nullable Bytes scan(Span span) {

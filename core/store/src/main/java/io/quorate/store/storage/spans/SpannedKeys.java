@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads keys from a snapshot of the engine, and skips the spans that need no scan.
 public final class SpannedKeys extends EngineKeys {
-  /// About how many spans a read may scan before it takes measures to speed up later reads.
-  /// Scanning so few spans is cheaper than remembering their count of keys or tightening their
-  /// revision bounds.
+  /// About how many spans a read may scan before it tries to speed up later reads, by remembering
+  /// its count of keys or by having the spans' revision bounds tightened. For so few spans,
+  /// scanning again is cheaper.
   private static final int FEW_SPANS = 3;
 
   /// The number of keys from a [CachedSpan] that count as one unit of a read's work. Reading them
   /// takes about as long as one step of an engine's cursor.
   private static final int CACHED_KEYS_PER_STEP = 4;
 
-  /// Guides a walk to the keys that a read needs.
+  /// Tells a walk over the spans in which order to visit them, and which of them it may skip.
   public interface Search {
     /// Returns the order in which to visit the parts of the range. The most promising part comes
     /// first.
@@ -31,7 +31,8 @@ public final class SpannedKeys extends EngineKeys {
     /// Whether a part of the range may contain a key that the read still needs.
     boolean mayNeed(Bounds part);
 
-    /// Whether the search is faster when the spans' revision bounds are tight.
+    /// Whether this search relies on the spans' revision bounds, so that tighter bounds would make
+    /// it faster.
     boolean usesBounds();
   }
 

@@ -32,10 +32,11 @@ public final class Spans {
   private volatile @Nullable KeyRange loose;
 
   /// The last revision whose changes were split over several flushes, which happens while a group
-  /// follows an etcd. A cached span may have changes of that revision that a snapshot lacks.
+  /// follows an etcd. A snapshot taken between those flushes lacks some changes of that revision,
+  /// which a cached span may already have.
   private volatile long lastSplit;
 
-  /// The last compaction, as far as the spans know it.
+  /// The revision of the last compaction that was reported to the spans.
   private long compacted;
 
   /// The first keys of the spans that should be cached.
@@ -106,8 +107,8 @@ public final class Spans {
     return state.tree.liveWithin(range) > keys;
   }
 
-  /// Drops the remembered key counts. Call this method when further changes may have been added to
-  /// a revision since its keys were counted.
+  /// Drops the remembered key counts. Call this method if a revision may have got further changes
+  /// after its keys were counted.
   public void forgetCounts() {
     counts.clear();
   }
@@ -147,7 +148,8 @@ public final class Spans {
     return state.tree.cachedBytes();
   }
 
-  /// Whether a snapshot with this newest revision may read cached spans.
+  /// Whether a read may use cached spans if `newest` is the newest revision of its snapshot. It may
+  /// only if that revision is later than [#lastSplit].
   boolean mayReadCached(long newest) {
     return newest > lastSplit;
   }

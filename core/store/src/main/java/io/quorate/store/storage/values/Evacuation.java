@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// searches all of `REV` for the remaining pointers into the file. So damage stops the node only if
 /// it is in a live value.
 final class Evacuation {
-  /// How many entries of `REV` a step of the search looks at.
+  /// How many entries of `REV` one step examines when it searches for pointers into the value file.
   private static final int SEARCH_STEP = 4_096;
 
   private final Engine engine;
@@ -29,8 +29,8 @@ final class Evacuation {
   private final List<Pointer> pointers = new ArrayList<>();
   private long position;
 
-  /// The key of `REV` at which the search for pointers into the file continues; null while the
-  /// evacuation still walks over the file's records.
+  /// The key from which the evacuation continues to search the family `REV` for pointers into the
+  /// value file. It is null while the evacuation still walks over the file's own records.
   private @Nullable Bytes searchFrom;
 
   Evacuation(Engine engine, ValueFiles files, long file) {
@@ -78,8 +78,8 @@ final class Evacuation {
       if (place.equals(Pointer.in(stored.next()))) {
         var key = Records.key(record).compact();
         if (!Records.isIntact(record, key)) {
-          // The record must not be copied, because the copy would get a valid checksum and so hide
-          // the damage.
+          // A damaged record must not be copied, because the copy would get a valid checksum and so
+          // hide the damage.
           throw place.damage(engine.folder());
         }
         live.add(new Value(key, Records.value(record)));
