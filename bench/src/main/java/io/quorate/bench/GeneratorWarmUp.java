@@ -91,7 +91,8 @@ final class GeneratorWarmUp {
     return Collections.nCopies(Contender.NODES, addresses.getFirst());
   }
 
-  /// Runs a workload for an equal share of the time that is left.
+  /// Runs a workload as one part of the warm-up. The time that is left is divided equally among the
+  /// remaining parts.
   private void exercise(Product system, Workload workload) throws Exception {
     try (workload) {
       workload.fill();

@@ -14,11 +14,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The results of the scene as Markdown: a summary of each interface, and the rows, beginning with
-/// the worst ratio. A ratio is above 1 if Quorate is faster.
+/// Formats the results of the benchmark scene `features` as Markdown: a summary of each client
+/// interface, and the rows, beginning with the worst ratio. A ratio is above 1 if Quorate is
+/// faster.
 public final class Ranking {
-  /// A row is flagged if its time grows faster than its work by more than this factor, from the
-  /// small store to the large one.
+  /// The ranking flags a row as too steep if, from the small store to the large one, Quorate's time
+  /// grows more than this many times as much as the work of the call.
   private static final double TOO_STEEP = 2;
 
   private static final double LOSES_BELOW = 0.9;

@@ -129,7 +129,7 @@ public final class Dataset {
     return new Call<>(KVGrpc.getPutMethod(), putOf(key(prefix, nextToWrite())));
   }
 
-  /// Puts the next keys in one transaction.
+  /// Returns a transaction that puts the next `count` keys of the current pass over all keys.
   public Call<TxnRequest, TxnResponse> putMany(int count) {
     return putAll(IntStream.range(0, count).map(_ -> nextToWrite()).toArray());
   }

@@ -20,7 +20,7 @@ public final class RangeReads {
     this.keys = keys;
   }
 
-  /// Counts a range with this number of keys.
+  /// Counts the keys of a range that holds `size` keys, and checks the result.
   public void count(int size) {
     var response = stub.range(Dataset.range(0, size).setCountOnly(true).build());
     expect("count", size, response.getCount());

@@ -14,7 +14,7 @@ final class ForgetfulDisk implements Disk {
   private final Map<String, Kept> files = new TreeMap<>();
   private final ArrayDeque<Runnable> background = new ArrayDeque<>();
 
-  /// Runs the background work.
+  /// Runs the tasks that this disk has queued as background work, until none is left.
   void workInBackground() {
     while (!background.isEmpty()) {
       background.removeFirst().run();

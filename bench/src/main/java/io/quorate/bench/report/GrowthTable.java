@@ -54,8 +54,8 @@ public final class GrowthTable {
     return runs.stream().map(Run::nodes).distinct().sorted().toList();
   }
 
-  /// Returns a count for one series and cluster size, with one value for each seed. The list is
-  /// empty if that size was not measured.
+  /// Returns the values of the measured quantity `count` for one series and cluster size, with one
+  /// value for each seed. The list is empty if that size was not measured.
   List<Double> values(Count count, Series series, int nodes) {
     return runs.stream()
         .filter(run -> run.series == series && run.nodes == nodes)

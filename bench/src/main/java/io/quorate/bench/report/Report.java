@@ -35,7 +35,7 @@ public final class Report {
             .toList();
   }
 
-  /// The rows of the scenes `objects` and `small`.
+  /// Returns a table with only the measurements of the scenes `objects` and `small`.
   static Table objects(Table table) {
     return table.filter(each ->
         each.column() != Column.NONE
@@ -43,7 +43,7 @@ public final class Report {
             && !each.row().startsWith(ZOOKEEPER_CLIENT));
   }
 
-  /// The rows of the scene `clients`.
+  /// Returns a table with only the measurements of the scene `clients`.
   static Table clients(Table table) {
     return withColumns(table, JAVA_CLIENT);
   }

@@ -44,7 +44,7 @@ public final class Table {
     return new Table(samples, column, number);
   }
 
-  /// A copy with only some measurements.
+  /// Returns a copy of the table with only the measurements that `isKept` accepts.
   public Table filter(Predicate<Sample> isKept) {
     return of(samples.stream().filter(isKept).toList());
   }

@@ -18,8 +18,8 @@ record LeaderChanges(Map<String, Integer> termsByGroup, Map<String, Integer> han
 
   static LeaderChanges in(List<String> logs) {
     var all = String.join("\n", logs);
-    // Lines about the same term are counted once, because each node logs the term, and may log it
-    // again after it has lost the leader for a while.
+    // Log lines about the same term are counted once, because each node logs the term, and may log
+    // it again after it has lost the leader for a while.
     var terms = new TreeMap<String, MatchResult>();
     TERM.matcher(all).results().forEach(term -> terms.put(term.group(), term));
     return new LeaderChanges(

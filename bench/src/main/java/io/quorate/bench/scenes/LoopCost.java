@@ -32,7 +32,8 @@ public record LoopCost(Contender contender, H2load h2load, Table table, int clie
     Result run(int seconds) throws Exception;
   }
 
-  /// Measures all rows. Each row has a warm-up of its own, which lasts a third of `warmUp`.
+  /// Measures the CPU time for each kind of request, and reports it as a row of the benchmark. Each
+  /// row has a warm-up of its own, which lasts a third of `warmUp`.
   public void measure(boolean hasTls, Duration warmUp, Duration time) throws Exception {
     int leader = contender.awaitLeader();
     var channel = contender.channel(leader);

@@ -53,7 +53,8 @@ public final class Overload {
     double perSecond = times * peak;
     long first = (long) (SETTLING.toSeconds() * perSecond);
     long counted = (long) (length.toSeconds() * perSecond);
-    // The load goes on until the last counted list has ended.
+    // The load goes on for one more call deadline after the measured lists, so that it lasts until
+    // the last of them has ended.
     long all = first + counted + (long) (DEADLINE.toSeconds() * perSecond);
     var sent =
         new Generator(Integer.MAX_VALUE, Duration.ofNanos((long) (1e9 / perSecond)))

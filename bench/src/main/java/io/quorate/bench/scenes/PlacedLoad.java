@@ -53,7 +53,8 @@ public final class PlacedLoad {
             run(way.async(), operation, IN_FLIGHT.getLast(), each);
           }
         }
-        // The routes are determined again, because the leader may have moved during the warm-up.
+        // The clients for each way of reaching the group are chosen again, because the leader may
+        // have moved during the warm-up.
         for (var way : ways(all.inGroup(GROUP)).entrySet()) {
           rows(way.getKey(), way.getValue().async(), rowTime);
         }

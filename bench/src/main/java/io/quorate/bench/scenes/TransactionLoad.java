@@ -81,7 +81,8 @@ public final class TransactionLoad {
         });
   }
 
-  /// Increments one key in each of the first groups, within a transaction.
+  /// Increments one key in each of the first `keys.length` groups of [#GROUPS], within a
+  /// transaction.
   ///
   /// @param keys the number of the key to increment in each group
   private static boolean increment(SoftwareTransaction transaction, int... keys) {

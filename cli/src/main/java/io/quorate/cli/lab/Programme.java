@@ -17,7 +17,8 @@ public sealed interface Programme {
   /// Returns the request for the simulation run that the page shows first.
   JsonObject opening();
 
-  /// Executes a run.
+  /// Executes the simulation run that the page requests, and returns what the page needs to play
+  /// it.
   ///
   /// @throws IllegalArgumentException with a message for the user if the request is not valid
   Show show(JsonObject request);

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /// Reads the page's request for a run. All methods throw an [IllegalArgumentException] with a
 /// message for the user if it is not valid.
 public final class Setups {
-  /// The length of the longest run. Each action of the user repeats the whole run, so a run has to
-  /// be quick.
+  /// The maximum length of a run in the lab, in microseconds. Each action of the user repeats the
+  /// whole run, so a run has to be quick.
   static final long MAX_MICROS = 60_000_000;
 
   private static final int MAX_ACTIONS = 500;

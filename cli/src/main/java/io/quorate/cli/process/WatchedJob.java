@@ -37,7 +37,8 @@ final class WatchedJob extends Job {
             .flatMap(ProcessHandle::children)
             .filter(child -> !child.equals(self) && !others.contains(child.pid()));
     var alive = Stream.concat(children, known.stream().filter(ProcessHandle::isAlive)).toList();
-    // Descendants are searched only from the roots, because each search reads all processes.
+    // Descendants are searched only for the processes whose parent is not in this set, because each
+    // search reads all processes of the system.
     var all = Set.copyOf(alive);
     known =
         alive.stream()

@@ -84,7 +84,7 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
   /// Whether no later message may be sent before this record is durable.
   protected abstract boolean blocksSends(JournalRecord record);
 
-  /// Called when a member's protocol machine starts with this decided prefix.
+  /// Called when a member's protocol machine starts, with the point up to which its log is decided.
   protected void onStart(Member<F> member, Point decided) {}
 
   /// Called for each input of a step, before the step's effects are reported.

@@ -19,7 +19,8 @@ public abstract class Fold<F extends Fold<F>> {
     }
   }
 
-  /// The point up to which the replica holds all entries as decided, regardless of its records.
+  /// The log position up to which the replica holds all entries as decided, regardless of its
+  /// journal records.
   private Point decidedPoint = Point.ORIGIN;
 
   /// Returns the FNV-1a hash of the payload's bytes.

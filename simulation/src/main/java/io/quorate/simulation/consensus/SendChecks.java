@@ -22,7 +22,7 @@ final class SendChecks<F extends Fold<F>> {
   private record Due(ReplicaId to, Bytes message) {}
 
   private static final class Outbox {
-    /// Records that are not durable yet.
+    /// The member's journal records that are not durable yet, oldest first.
     final ArrayDeque<JournalRecord> underWay = new ArrayDeque<>();
 
     /// The number of records that the member has journaled.
@@ -31,7 +31,8 @@ final class SendChecks<F extends Fold<F>> {
     long hardRecords;
     long durableRecords;
 
-    /// The number of records that must be durable before each message is sent.
+    /// For each message that waits to be sent, the number of the member's records that must be
+    /// durable first.
     final Map<Due, ArrayDeque<Long>> due = new LinkedHashMap<>();
   }
 

@@ -295,8 +295,8 @@ public final class ClusterChecker implements Checker {
   void onDeleted(GroupChecker group, long node, long addedIn) {
     coverage.record("replica deleted");
     if (group.number() < firstDeletable) {
-      // Only the deleted replica is checked, because the node may have joined the group again with
-      // a new replica.
+      // Members that a later era than `addedIn` has added are ignored, because the node may have
+      // joined the group again with a new replica.
       Function<Era, List<ReplicaId>> needed =
           era -> era.members().stream().filter(id -> addedIn == 0 || id.era() <= addedIn).toList();
       checkUnneeded(group, node, needed, "N2", "deletes its replica");
@@ -364,7 +364,8 @@ public final class ClusterChecker implements Checker {
     return !eras.isEmpty() && eras.getLast().names(node);
   }
 
-  /// The highest term of each group that must still exist, with the number of its era.
+  /// Returns the highest term in the newest era of each group, with the number of that era. Groups
+  /// that a command may have deleted are left out.
   public Map<Integer, Term> highestTerms() {
     var terms = new TreeMap<Integer, Term>();
     for (var group : lasting()) {
@@ -388,7 +389,8 @@ public final class ClusterChecker implements Checker {
     return allEras().mapToLong(era -> era.last() - era.era.base()).sum();
   }
 
-  /// The important situations that occurred, in any era.
+  /// Returns how often each situation that the tests want to cover has occurred, summed over all
+  /// eras.
   public Map<String, Integer> coverage() {
     var all = new TreeMap<>(coverage.counts());
     allEras()

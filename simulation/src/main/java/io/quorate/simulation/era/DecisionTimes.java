@@ -28,8 +28,8 @@ final class DecisionTimes {
   /// Records that a replica has decided an entry, and keeps the earliest time. A later report may
   /// have an earlier time, because a busy host's time is ahead of the world's.
   void onDecided(long index, Era era, long trueTime) {
-    // The required delay is slightly shortened, because a clock may be 1 % fast, and rounds its
-    // readings.
+    // The check requires slightly less than the era's apply delay, because a clock may be 1 % fast,
+    // and rounds its readings.
     long leastDelay = era.options().applyDelayNanos() * 100 / 101 - 1_000;
     var decision =
         new Decision(

@@ -62,10 +62,12 @@ final class GroupChecker implements Checker {
     /// The true time of the replica's latest step.
     long stepTime;
 
-    /// The era that added the node's latest replica; 0 before that replica's first turn.
+    /// The number of the era in which this node's newest replica joined the group; 0 before that
+    /// replica's first turn.
     long addedIn;
 
-    /// The era that added the latest replica that the node has deleted; 0 if it has deleted none.
+    /// The number of the era in which this node's most recently deleted replica had joined the
+    /// group; 0 if the node has deleted none.
     long deletedUpTo;
 
     /// Forgets the deleted replica. A new replica on this node must have been added by a later era,
@@ -170,11 +172,11 @@ final class GroupChecker implements Checker {
     cluster.onEra(this, before, era);
   }
 
-  /// Records the voters that a node's cluster plan wants the group to have after the era
-  /// `confirmed`.
+  /// Records that a node's cluster plan wants the group to have `voters`. `confirmed` is the
+  /// group's latest era that the plan has confirmed.
   void onPlanned(Era confirmed, Set<Long> voters) {
-    // The era may be unknown to this checker, because a first era is confirmed before any replica
-    // has begun it.
+    // The era `confirmed` may be unknown to this checker, because a group's first era is confirmed
+    // before any replica has begun it.
     var ofEra = displaced.computeIfAbsent(confirmed.number(), _ -> new TreeSet<>());
     confirmed.voters().stream().filter(id -> !voters.contains(id.node())).forEach(ofEra::add);
     fewestPlanned.merge(confirmed.number(), voters.size(), Math::min);

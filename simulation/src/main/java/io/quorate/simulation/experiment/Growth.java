@@ -29,7 +29,7 @@ public final class Growth {
   /// Chooses the nodes at which the calls arrive. Calls come at random times, and each is for a
   /// random group.
   public enum Load {
-    /// There are no calls.
+    /// The cluster is idle: it gets no calls from clients.
     NONE,
     /// Each call goes to a random node with a replica of its group.
     AT_A_REPLICA,

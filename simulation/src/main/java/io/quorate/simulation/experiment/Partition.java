@@ -130,11 +130,12 @@ public enum Partition {
     return false;
   }
 
-  /// Whether the link between two positions works.
+  /// Whether the link from one node to another works. Nodes are given by their positions in the
+  /// pattern, where the leader has position 0.
   public abstract boolean isOpen(int from, int to, int nodes);
 
-  /// Whether a link works during the second before the partition begins, in which entries are
-  /// decided.
+  /// Whether a link works during the second before the partition begins. The cluster decides
+  /// entries during that second.
   boolean isOpenBefore(int from, int to, int nodes) {
     return true;
   }

@@ -58,7 +58,7 @@ final class Probes {
     lastAskedAndAnswered[node] = Math.max(lastAskedAndAnswered[node], asked);
   }
 
-  /// Counts only puts that begin from this time on.
+  /// Restricts the statistics to the puts that begin at or after the given time.
   void since(long time) {
     since = time;
     lastAnswer = time;

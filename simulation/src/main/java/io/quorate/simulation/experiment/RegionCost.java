@@ -76,7 +76,8 @@ public final class RegionCost {
     }
     for (int i = 0; i < (1 + MIXED_SECONDS) * GETS_PER_SECOND; i++) {
       int node = i % testbed.nodes();
-      // The first second does not count, because the first get at a node needs a round trip.
+      // The gets of the first second are not measured, because the first get at a node needs a
+      // round trip.
       var times = i < GETS_PER_SECOND ? new LongSummaryStatistics() : took.get(node);
       long asked = start + i * SECOND / GETS_PER_SECOND;
       testbed.at(

@@ -72,7 +72,7 @@ final class Tally implements Checker {
     return byNode.getOrDefault(node, Testbed.Traffic.NONE);
   }
 
-  /// The number of leaderships.
+  /// Returns how often a node has become the leader so far.
 
   int leaderships() {
     return leaderships.size();
@@ -94,12 +94,13 @@ final class Tally implements Checker {
     expectsNewKinds = true;
   }
 
-  /// The time of the first message of a new kind, or [#NEVER].
+  /// Returns the time of the first message of a kind that [#learnUsualKinds()] has not recorded, or
+  /// [#NEVER].
   long newKindAt() {
     return newKindAt;
   }
 
-  /// The time of a leader's first decision after the first message of a new kind, or [#NEVER].
+  /// Returns the time of a leader's first decision since [#newKindAt()], or [#NEVER].
   long ledDecisionAt() {
     return ledDecisionAt;
   }

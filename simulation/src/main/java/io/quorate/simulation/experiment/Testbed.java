@@ -265,7 +265,7 @@ public final class Testbed extends NumberedCluster {
     return tally.traffic();
   }
 
-  /// The number of leaderships so far.
+  /// Returns how often a node has become the leader so far.
   public int leaderships() {
     return tally.leaderships();
   }

@@ -86,7 +86,7 @@ public enum Profile {
     /// drawn.
     private long left;
 
-    /// Nodes that may be lost permanently.
+    /// The numbers of the nodes that the faults may destroy permanently.
     private final List<Integer> lost;
 
     Drawing(Draw draw, int nodes, int mayLose, boolean hasLeases, long from, long until) {

@@ -70,8 +70,8 @@ public final class AlarmHistory {
   /// (inclusive).
   private record Span(Kind kind, long after, long to) {
     private boolean forbids(Call call, KvAnswer answer) {
-      // A request without changes is allowed at the span's last revision, because it may have run
-      // after the alarm was disarmed, and still have the same revision.
+      // A request without changes is allowed at the last revision at which the alarm was active,
+      // because it may have run after the alarm was disarmed, and still have the same revision.
       long last = answer.wrote() ? to : to - 1;
       return kind.forbids(call.request) && after < answer.revision() && answer.revision() <= last;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param succeeded whether the conditions held
 /// @param results the result of each step of the executed branch
 public record KvAnswer(long revision, boolean succeeded, List<Result> results) {
-  /// The result of one step.
+  /// The result of one operation of a request: a put, a delete or a range read.
   public sealed interface Result {
     Stream<Found> found();
   }

@@ -20,7 +20,7 @@ public final class LockHistory {
     private final String lock;
     private final String key;
 
-    /// The highest token of the lock that any client had received when the key was put.
+    /// The highest fencing token of this lock that any client had received when this attempt began.
     private final long tokenBefore;
 
     /// The fencing token of this attempt, or 0 if it is not known.

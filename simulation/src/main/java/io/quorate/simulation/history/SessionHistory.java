@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /// has a key of its own, and each write puts its own value. So every version of a key shows which
 /// write took effect.
 public final class SessionHistory {
-  /// The revision of each write that took effect, by value.
+  /// The revision of each write that took effect, by the value that it has put.
   private final Map<String, Long> effects = new TreeMap<>();
 
   private final Map<String, String> answers = new TreeMap<>();

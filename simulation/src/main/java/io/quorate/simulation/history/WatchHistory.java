@@ -124,7 +124,8 @@ public final class WatchHistory {
   private final List<Watcher> watchers = new ArrayList<>();
   private final List<Span> spans = new ArrayList<>();
 
-  /// The reference events by revision.
+  /// The events of the watchers that observe everything, by revision. They are the reference for
+  /// all other watchers.
   private final TreeMap<Long, List<KeyEvent>> truth = new TreeMap<>();
 
   /// The revisions at which the store may have been compacted. Previous values from before such a
@@ -153,7 +154,8 @@ public final class WatchHistory {
     return isAnyCompactionPossible || compactions.contains(revision);
   }
 
-  /// The reference events by revision. Available after verification.
+  /// Returns the events of the watchers that observe everything, by revision. They are available
+  /// after [#verify].
   public NavigableMap<Long, List<KeyEvent>> changes() {
     return truth;
   }

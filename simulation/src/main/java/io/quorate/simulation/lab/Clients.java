@@ -77,7 +77,7 @@ final class Clients {
     this.recorder = recorder;
   }
 
-  /// The calls since the recording began.
+  /// Returns the clients' calls that began after the start of the recording.
   List<Call> calls() {
     return calls.stream().filter(call -> call.at() >= 0).toList();
   }

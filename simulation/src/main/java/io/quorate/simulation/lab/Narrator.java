@@ -21,7 +21,7 @@ import java.util.Set;
 /// Explains one step of a protocol machine in words, from its inputs and effects.
 final class Narrator {
   /// The maximum number of clauses that describe one step. A step in a busy simulation has more
-  /// than anyone would read.
+  /// clauses than anyone would read.
   private static final int MAX_CLAUSES = 9;
 
   private static final int CLAUSES_PER_SENTENCE = 2;

@@ -80,8 +80,8 @@ final class PaxosScripts {
         .note(
             "The slow proposal of red arrives at last. n2 keeps its promise, and refuses the lower"
                 + " ballot with a “Nack”.")
-        // The next action is scheduled late. The jumps of n3's clock make n3 look overloaded, so n2
-        // waits two election timeouts for it.
+        // The expiry of n1's timer is scheduled this late because n2 waits two election timeouts
+        // for n3. The jumps of n3's clock make n3 look overloaded.
         .at(2_112)
         .then(() -> stage.cluster.expireTimer(N1))
         .until(() -> stage.sends(N1, PREPARE))

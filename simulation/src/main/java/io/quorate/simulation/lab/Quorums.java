@@ -21,8 +21,8 @@ final class Quorums {
     final long term;
     final Set<Integer> supporters = new TreeSet<>();
 
-    /// The nodes that hold each undecided log position, and also those that hold the position of
-    /// the entry in `shown`.
+    /// For each undecided log position, and for the position of the entry in `shown`, the nodes
+    /// that hold it.
     final TreeMap<Long, Set<Integer>> holders = new TreeMap<>();
 
     /// The entry whose count of acknowledgements was recorded last.
@@ -84,8 +84,8 @@ final class Quorums {
     }
   }
 
-  /// Records which nodes hold the oldest entry of a client that was undecided before this step. If
-  /// there is no such entry, the count for the previous entry continues.
+  /// Records which nodes hold the oldest client entry that was undecided before this step. If there
+  /// is no such entry, it goes on counting the holders of the previous entry.
   private void countHolders(
       long at, ReplicaView replica, Count count, long decided, List<Input> inputs) {
     var undecided = replica.ofClientsAfter(decided);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// which phase 1 determines (P4, P8). Only one value is chosen per slot (P5, P10), and only chosen
 /// values are executed (P6).
 final class PaxosProposals {
-  /// The end slot of a promise that covers all remaining slots.
+  /// The value that a promise has as its end slot if it covers all remaining slots.
   private static final long TO_THE_END = Long.MAX_VALUE;
 
   private record Life(long node, int number) {}
@@ -92,8 +92,9 @@ final class PaxosProposals {
       if (covered == phase1.first && promise.next() != TO_THE_END) {
         coverage.record("promise in several runs");
       }
-      // Only a promise that extends the covered slots counts. A repeated promise does not replace
-      // the first one, although its acceptor may have compacted more slots since.
+      // A promise counts only if it extends, without a gap, the range of slots that its acceptor
+      // has already promised. A repeated promise does not replace the first one, although its
+      // acceptor may have compacted more slots since.
       if (promise.from() <= covered && promise.next() > covered) {
         phase1.covered.put(from, promise.next());
         var proposals = phase1.proposals.computeIfAbsent(from, acceptor -> new TreeMap<>());

@@ -44,7 +44,8 @@ final class RaftElections {
     /// The leaders that told this member to take over, by their terms.
     final Map<Long, ReplicaId> transferOrders = new TreeMap<>();
 
-    /// The members that have granted this member a pre-vote, by attempt.
+    /// The members that have granted this member a pre-vote, by the number of the pre-vote attempt
+    /// that they have answered.
     final Map<Long, Set<ReplicaId>> preVotes = new TreeMap<>();
 
     /// The last term in which this member requested votes.

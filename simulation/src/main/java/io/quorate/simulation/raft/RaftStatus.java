@@ -71,8 +71,8 @@ final class RaftStatus {
   /// never decreases within a term (R13).
   private void checkProgress(Member<RaftFold> leader, Status.Peer peer, long term) {
     var follower = members.of(peer.id());
-    // The check applies only while the follower is in this leader's term, because a later leader
-    // may have replaced entries that this leader has matched.
+    // The matched index is compared with the follower's log only while the follower is in this
+    // leader's term, because a later leader may have replaced entries that this leader has matched.
     check(
         follower.durable().term != term || peer.matched() <= follower.durable().lastIndex(),
         "R13",

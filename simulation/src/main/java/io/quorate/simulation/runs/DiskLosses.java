@@ -44,8 +44,8 @@ final class DiskLosses {
     return more;
   }
 
-  /// Returns whether each needed era keeps a quorum if the nodes in `gone` are lost and those in
-  /// `going` are removed.
+  /// Returns whether each era that needs a quorum, now or possibly later, keeps one if the nodes in
+  /// `gone` are lost and those in `going` are removed.
   ///
   /// @param least the number of lost members to assume in an era that has no lost member yet
   private boolean keepsQuorums(Set<Long> gone, Set<Long> going, int least) {

@@ -414,8 +414,9 @@ final class Operator {
     whenOver("group deleted", calls.delete(anyMember(), TEMPORARY, draw.chance(0.3)), () -> {});
   }
 
-  /// Checks by a read that the previously restored group is complete, and then restores it again.
-  /// Some restores are killed before they finish.
+  /// Reads the group [#RESTORED] to check that an earlier restore has left it complete, and
+  /// restores that group again unless a restore is under way. Some restores are killed before they
+  /// finish.
   private void restoreGroup() {
     boolean mustExist = upload != null && upload.isRestored();
     var read = calls.readAll(anyMember(), RESTORED);

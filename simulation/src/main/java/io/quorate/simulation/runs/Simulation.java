@@ -59,7 +59,7 @@ public final class Simulation {
   /// Maximum time after the faults for long repairs, such as snapshots.
   private static final long REPAIR = 12 * SECOND;
 
-  /// The checks of a run.
+  /// Selects which checks a run performs.
   public enum Checks {
     /// Checks all invariants at every step, the client history, and the final state.
     ALL,

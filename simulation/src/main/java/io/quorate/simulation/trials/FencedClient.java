@@ -67,7 +67,8 @@ final class FencedClient {
         token);
   }
 
-  /// Takes a token from a healthy cluster.
+  /// Gets a new fencing token from a node, and returns it. The cluster must be healthy, because the
+  /// run fails if no token arrives in time.
   long take(SimulatedCluster cluster, int generation, Site at) {
     int before = tokens.size();
     ask(cluster, generation, at);
@@ -80,7 +81,9 @@ final class FencedClient {
     return tokens.lastKey();
   }
 
-  /// Checks the watches of a healthy cluster that has given out a token since the restore.
+  /// Checks that a watch from after a lost token is cancelled as compacted, and that a watch from a
+  /// kept token gets that token and the newest one, but not the lost one. The cluster must be
+  /// healthy, and must have issued a token since the restore.
   ///
   /// @param kept a token that the restored data contain
   /// @param lost a token that the restored data lack

@@ -20,8 +20,8 @@ public final class FullDiskTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
 
-  /// The free space of a victim's disk at the start of the trial. It is more than 1.5 times the
-  /// reserve.
+  /// The free space that the trial leaves at its start on each disk that it is going to fill. It is
+  /// more than 1.5 times the node's reserve.
   private static final long FREE_BYTES = 3 << 20;
 
   /// The number of puts, chosen so that together they do not fit into [#FREE_BYTES].

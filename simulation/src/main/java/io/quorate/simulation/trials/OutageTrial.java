@@ -16,7 +16,7 @@ import java.util.List;
 public final class OutageTrial {
   private static final long SECOND = 1_000_000_000;
 
-  /// The time within which the nodes must have noticed the fault.
+  /// The time within which the nodes must have noticed the outage that the trial has caused.
   private static final long NOTICE_NANOS = 8 * SECOND;
 
   /// The time within which a call must end. It is less than a node's own timeout for calls.

@@ -121,7 +121,8 @@ public final class RecoveryTrial {
     return mendings;
   }
 
-  /// Restarts the old voters so that they reach only each other, and sends writes to them.
+  /// Restarts the two voters that the group had lost so that they reach only each other, and sends
+  /// writes to them.
   private void startApart(List<Site> old, List<Site> others) {
     world.coverage().record("old voters start apart");
     cut(old, others);
@@ -143,8 +144,8 @@ public final class RecoveryTrial {
     }
   }
 
-  /// Restarts the old voters so that they reach all nodes at once, but catch up with the group
-  /// `default` late.
+  /// Restarts the two voters that the group had lost. They reach all nodes at once, but catch up
+  /// with the group `default` late.
   private void bringBack(List<Site> old) {
     world.network().heal();
     old.forEach(site -> site.host.switchOn());
@@ -153,8 +154,9 @@ public final class RecoveryTrial {
           () -> Objects.requireNonNull(site.host.node()).group().replica().withhold(true));
     }
     if (hasRegions) {
-      // Old voters in one region reach each other a round trip before they reach the others, and
-      // may serve the old group for that long. See decision 14.
+      // If the two returning voters are in one region, they reach each other a round trip before
+      // they reach the other nodes. For that long they may serve the group as it was before its
+      // recovery. See decision 14.
       world.run(SECOND / 2);
     }
     for (long time = 0; time < 4 * SECOND; time += 100 * MILLISECOND) {

@@ -17,7 +17,8 @@ final class Subjects {
         .toList();
   }
 
-  /// The groups that take ordinary puts.
+  /// Returns the groups that accept ordinary puts, which excludes the groups of the user's machine
+  /// and of the ZooKeeper tree.
   static List<String> groups(SimulatedCluster cluster) {
     return cluster.groups().stream()
         .filter(group -> !List.of(MachineWorkload.GROUP, TreeWorkload.GROUP).contains(group))

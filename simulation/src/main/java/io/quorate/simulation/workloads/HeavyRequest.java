@@ -23,7 +23,7 @@ public record HeavyRequest(MethodDescriptor method, String shape, Bytes encoded)
 
   private static final int BYTES = 900_000;
 
-  /// A number of parts that is just within the limit for one request.
+  /// A number of elements for a repeated field that is just within the limit for one request.
   private static final int PARTS = 49_000;
 
   /// A protobuf field number that is higher than any that a request uses.

@@ -5,7 +5,7 @@ import io.quorate.simulation.checks.JournalFrames;
 
 /// A frame of the journal that is written, but not yet durable.
 record FrameUnderWay(String file, long position, Bytes frame) {
-  /// Whether a frame is partially on disk.
+  /// Whether any part of this frame is durable on the disk.
   boolean isTorn(SimulatedDisk disk) {
     var durable = disk.durable(file);
     long end = Math.min(durable.length(), position + JournalFrames.length(frame));

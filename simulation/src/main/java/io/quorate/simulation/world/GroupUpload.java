@@ -105,7 +105,7 @@ public final class GroupUpload {
     return isOver;
   }
 
-  /// Whether the cluster has acknowledged the restore.
+  /// Whether the cluster has acknowledged that this upload has restored the group.
   public boolean isRestored() {
     return isRestored;
   }

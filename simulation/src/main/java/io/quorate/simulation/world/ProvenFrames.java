@@ -14,8 +14,9 @@ final class ProvenFrames {
 
   private ProvenFrames() {}
 
-  /// Returns the proven frames of a disk: all frames but the last in the newest run of consecutive
-  /// segments. Older segments are obsolete.
+  /// Returns the journal frames on a disk that are proven complete, because a later frame follows
+  /// them. These are all frames but the last in the newest run of consecutive segments. Older
+  /// segments are obsolete.
   static List<Place> on(SimulatedDisk disk) {
     var places = new ArrayList<Place>();
     long next = -1;

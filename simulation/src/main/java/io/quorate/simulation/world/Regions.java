@@ -75,8 +75,8 @@ public record Regions(List<Long> roundTrips) {
     return new Regions(selected);
   }
 
-  /// The least time of a put at a node: its entry goes to the leader, from there to a majority, and
-  /// their acknowledgements come back to the node.
+  /// Returns the shortest possible latency of a put at the node `origin`: its entry goes to the
+  /// leader, from there to a majority, and their acknowledgements come back to `origin`.
   public long ofPut(int origin, int leader, int nodes) {
     long there = between(origin, leader);
     var paths =

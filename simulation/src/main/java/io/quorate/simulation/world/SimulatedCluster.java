@@ -164,8 +164,9 @@ public final class SimulatedCluster {
   /// Returns all sites: first those of the founders, then those of the spare hosts.
   public List<Site> sites() {
     for (var site : sites) {
-      // A joining site becomes a member as soon as its node has an id, because the node may have
-      // crashed before it could report that it has joined.
+      // A joining site counts as a member as soon as its node has got an id from the cluster.
+      // Waiting for the node to report that it has joined would not work, because it may crash
+      // before that.
       var node = site.host.node();
       if (site.use == Site.Use.JOINING && node != null && node.id() != site.idByFlags) {
         site.use = Site.Use.MEMBER;
@@ -281,8 +282,9 @@ public final class SimulatedCluster {
 
   // The methods below inspect and check the cluster at the end of a run.
 
-  /// Asks each member for the changes under way, and compares the answers with the eras. If no
-  /// change is left, it switches off the nodes that are removed but have not heard of it.
+  /// Asks each member for the changes under way, and compares the members that it lists with those
+  /// of the groups' newest eras. If no change is left, it switches off the nodes that are removed
+  /// but have not heard of it.
   ///
   /// @return what is unfinished; empty if nothing is
   public String unfinished() {

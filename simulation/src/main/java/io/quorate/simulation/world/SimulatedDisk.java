@@ -203,7 +203,7 @@ public final class SimulatedDisk implements Disk {
         .toList();
   }
 
-  /// The bytes by which the files of a directory exceed a length, summed over those files.
+  /// Returns the total number of bytes by which the files of a directory are longer than `length`.
   public long bytesBeyond(String directory, long length) {
     return files(directory).stream()
         .map(name -> requireNonNull(names.get(directory + "/" + name)))

@@ -106,7 +106,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     this.storeReaders = newStoreReaders();
   }
 
-  /// The true time on this host, which is ahead of the world's while the host is busy.
+  /// The true time on this host. It is ahead of the world's time while the host is paused or
+  /// blocked in a flush, and is then the time at which the host continues.
   @Override
   public long trueTime() {
     return Math.max(world.timeline().now(), busyUntil);
@@ -348,7 +349,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     return clock.getAsLong();
   }
 
-  /// Lets the node run for only a tenth of each period, as a CPU limit does.
+  /// Lets the node run for only a tenth of every `period` nanoseconds, as a CPU limit does.
   ///
   /// @return an action that ends the limit
   public Runnable throttle(long period) {

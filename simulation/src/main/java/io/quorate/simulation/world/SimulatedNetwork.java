@@ -470,8 +470,8 @@ public final class SimulatedNetwork {
             int life = crashesOf(from);
             to.deliver(latency(from, to), asked -> asked.onHello(hello, new Greeting(link, life)));
           });
-      // Dials again later, in case the hello is lost. The wait allows for the three one-way delays
-      // that the handshake needs.
+      // Dials again later, in case the hello message that opens the handshake is lost. The wait
+      // allows for the three one-way delays that the handshake needs.
       redial(link, 10 * REDIAL + 2 * roundTrip(from.id(), to.id()));
     }
   }

@@ -15,7 +15,8 @@ import java.util.OptionalLong;
 public final class SnapshotFiles {
   private SnapshotFiles() {}
 
-  /// Appends the rest of a measured snapshot to a file, and closes the snapshot.
+  /// Appends the remaining chunks of a snapshot to a file, and closes the snapshot.
+  /// `StoreSnapshot.measure` must have completed before.
   public static void take(StoreSnapshot snapshot, WireWriter file) {
     snapshot.next(chunk -> {
       file.raw(chunk.bytes());

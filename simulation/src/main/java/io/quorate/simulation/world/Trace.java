@@ -25,7 +25,7 @@ public final class Trace {
     return new Trace(sink, Onlooker.NONE);
   }
 
-  /// A trace that passes the events as values instead of lines.
+  /// Returns a trace that passes the events to an `Onlooker`, and writes no lines of text.
   public static Trace seenBy(Onlooker onlooker) {
     return new Trace(null, onlooker);
   }

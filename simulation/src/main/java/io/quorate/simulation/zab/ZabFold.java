@@ -29,8 +29,9 @@ final class ZabFold extends LogFold<ZabFold> {
     }
   }
 
-  /// Raises the epochs to that of the last log entry when a protocol machine starts. An entry of an
-  /// epoch in the log proves that the log contains the epoch's initial history.
+  /// Raises the member's accepted and current epochs to at least the epoch of its last log entry
+  /// when a protocol machine starts. An entry of an epoch in the log proves that the log contains
+  /// the epoch's initial history.
   void begin() {
     long epoch = last().term();
     accepted = Math.max(accepted, epoch);

@@ -52,7 +52,8 @@ final class ExpectedEvents {
   private final List<ModelTree.Event> all;
   private final List<Watch> watches = new ArrayList<>();
 
-  /// The position after the last event that has arrived on this connection.
+  /// The index in the list of all events that follows the last event that has arrived on this
+  /// connection.
   private int arrived;
 
   /// Creates the expectations of a session without watches.

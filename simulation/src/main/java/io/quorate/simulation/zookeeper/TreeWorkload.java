@@ -46,7 +46,8 @@ public final class TreeWorkload implements Workload {
     this.history = new TreeHistory(world.coverage(), hasSoundClocks);
   }
 
-  /// Lets a history follow the group [#GROUP], which no client has used yet.
+  /// Makes `history` record the commands that the replicas of the group [#GROUP] apply. No client
+  /// may have used that group yet.
   public static void follow(SimulatedCluster cluster, TreeHistory history) {
     cluster.machines.forEachStore(cluster.numberOf(GROUP), history::follow);
   }

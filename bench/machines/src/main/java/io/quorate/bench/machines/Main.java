@@ -47,7 +47,7 @@ public final class Main implements Callable<Integer> {
 
   private record Row(Product product, int inFlight) {}
 
-  /// The commands per second in each round.
+  /// The commands per second that each round has measured, by row of the results.
   private final Map<Row, List<Double>> rates = new HashMap<>();
 
   public static void main(String[] arguments) {

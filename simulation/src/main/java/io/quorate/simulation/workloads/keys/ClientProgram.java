@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// A program that uses the real Java client at random. It takes locks, writes, reads its writes,
 /// watches and registers itself. Some of its calls are interrupted.
 public final class ClientProgram {
-  /// The namespace that keeps the keys of these programs apart from the keys of other clients.
+  /// The namespace that keeps the keys of the [ClientProgram]s apart from the keys of other
+  /// clients.
   static final Keys NAMESPACE = new Keys(bytes("z/"), bytes("z0"));
 
   static final View VIEW = View.DEFAULT.inside(new Namespace(NAMESPACE.key(), NAMESPACE.end()));

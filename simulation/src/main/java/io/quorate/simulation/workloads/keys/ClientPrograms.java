@@ -38,7 +38,7 @@ final class ClientPrograms {
   private final ClientWrites writes = new ClientWrites();
   private final List<ClientProgram> programs = new ArrayList<>();
 
-  /// The programs' keys that have a lease and still exist at the end of the run.
+  /// The keys of the [ClientProgram]s that have a lease and still exist at the end of the run.
   private final Set<String> remaining = new TreeSet<>();
 
   /// Draws whether the run has any such programs.

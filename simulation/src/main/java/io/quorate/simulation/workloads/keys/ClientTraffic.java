@@ -39,7 +39,8 @@ final class ClientTraffic implements ClientNetwork.Tap {
     this.others = others;
   }
 
-  /// The share of a lease's TTL that has passed since its last answered renewal was sent.
+  /// Returns the time since the last answered renewal of a lease was sent, as a fraction of the
+  /// lease's TTL.
   double ageOf(long lease) {
     var last = Objects.requireNonNull(renewals.get(lease));
     return (double) (timeline.now() - last.sent) / last.ttl;

@@ -131,8 +131,9 @@ public final class KeyWorkload implements Workload {
       cluster.machines.compactAfter((long) (draw.magnitude(0.3, 5) * SECOND));
     }
     if (draw.chance(0.3)) {
-      // If the corruption check found a difference, it would raise an alarm that no client has
-      // raised. The run then fails, because a write is refused without a known alarm (A2).
+      // The corruption check needs no assertion here. If it found a difference, it would raise an
+      // alarm that no client has raised, and the run would fail because a write is refused without
+      // a known alarm (A2).
       cluster.machines.checkCorruption(draw.delay(SECOND / 2));
     }
   }

@@ -44,8 +44,8 @@ public final class KvRequests {
     for (int i = 0; i < keys; i++) {
       shared.add("k" + i);
     }
-    // The probability is chosen to limit the number of calls per key, because the linearizability
-    // search can only handle short histories.
+    // The probability of using a key in `single` is chosen to limit the number of calls per key,
+    // because the linearizability search can only handle short histories.
     this.often = Math.min(0.5, 1_000 / calls);
     keys = 1 + draw.below(2);
     for (int i = 0; i < keys; i++) {

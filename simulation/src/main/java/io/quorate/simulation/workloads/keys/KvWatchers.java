@@ -275,7 +275,8 @@ final class KvWatchers {
       }
     }
 
-    /// Handles a response of the current stream.
+    /// Records the events, progress notification or cancellation in a response of the current watch
+    /// stream.
     void take(WatchResponse response) {
       long revision = response.getHeader().getRevision();
       if (response.getCompactRevision() > 0) {

@@ -40,8 +40,8 @@ final class LeaseClients {
     final long id;
     final long ttlSeconds;
 
-    /// The reading of each host's clock at the moment when the last answered request for the lease
-    /// was sent.
+    /// What each host's clock showed when the last answered grant or renewal of the lease was sent,
+    /// by the id of the host.
     Map<Long, Long> since;
 
     /// The true time at which the last answered request for the lease was sent.

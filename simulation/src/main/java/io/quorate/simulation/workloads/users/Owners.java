@@ -39,7 +39,7 @@ final class Owners {
     this.draw = draw;
   }
 
-  /// Whether root still waits for an answer.
+  /// Whether root is still setting up or evicting a user, and so waits for the answer to a call.
   boolean isBusy() {
     return isBusy;
   }
