@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 final class EtcdData {
   private EtcdData() {}
 
-  /// The first directory with such data, among the data directory and those that only etcd uses.
+  /// Returns the first directory that holds data of etcd. It looks in the node's data directory,
+  /// and then in the directories that only etcd uses.
   static Optional<Path> find(ServerConfig config) {
     return Stream.concat(Stream.of(config.dataDir()), config.etcdDirs().stream())
         .flatMap(directory -> Stream.of(directory.resolve("member"), directory))

@@ -36,7 +36,8 @@ final class PeerWarning {
         .map(_ -> TEXT);
   }
 
-  /// Logs the warning each time that it begins to apply, until the loop ends.
+  /// Logs the warning about unverified peers each time that it begins to apply, until the loop
+  /// ends.
   void logOn(EventLoop loop) {
     if (!arePeersVerified) {
       var _ = loop.scheduleWithFixedDelay(this::log, 0, CHECK_SECONDS, TimeUnit.SECONDS);

@@ -28,7 +28,7 @@ public final class Server {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
 
-  /// The lock that is held while a lifecycle begins or ends.
+  /// The lock that is held while a [NodeLifecycle] of the node begins or ends.
   private final Object change = new Object();
 
   private volatile NodeLifecycle life;
@@ -149,7 +149,7 @@ public final class Server {
     return life.isSafe();
   }
 
-  /// Ends the current lifecycle and begins another, unless the node is stopping.
+  /// Ends the node's current [NodeLifecycle] and begins another, unless the node is stopping.
   void restart() throws IOException, InterruptedException {
     synchronized (change) {
       life.end(true);
@@ -159,7 +159,8 @@ public final class Server {
     }
   }
 
-  /// Handles the events of one lifecycle.
+  /// Handles the events of one [NodeLifecycle], such as the node joining a cluster or being removed
+  /// from it.
   private final class Events implements NodeLifecycle.Listener {
     private boolean hasEnded;
 

@@ -139,7 +139,7 @@ final class Shutdown {
     return parts.node.groups().stream().anyMatch(Group::isLeader);
   }
 
-  /// Closes links, threads and files.
+  /// Closes the node's links to other nodes, its threads and its files.
   void release() {
     boolean atRest = false;
     try {

@@ -16,7 +16,8 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares the flags of a start with the state of the cluster.
+/// Checks, when a node starts, that its flags fit its data directory and the stored state of the
+/// cluster.
 final class StartupChecks {
   private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
 

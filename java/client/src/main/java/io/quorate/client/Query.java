@@ -19,7 +19,7 @@ public record Query(
     boolean descending)
     implements Operation {
 
-  /// The part of the matching keys to return.
+  /// What a query returns for the matching keys: keys with values, only keys, or only their number.
   public enum Part {
     ALL,
     /// Returns the keys and their metadata, but not the values.

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Connects the threads of a program to a [Copy], which runs on the client's loop.
 final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     implements Shell.Dependent {
-  /// Begins a command or a read, on the loop.
+  /// A command or a read for the copy of the machine. It is begun on the client's event loop.
   interface Request<
       M extends Machine<C, A>, C, A extends @Nullable Object, T extends @Nullable Object> {
     Pending begin(Copy<M, C, A> core, Reply<T> reply);
@@ -92,8 +92,8 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     return ended.copy();
   }
 
-  /// Runs a request, and waits for its answer. An interrupt ends the wait, and the interrupt flag
-  /// stays set.
+  /// Runs a command or a read of the machine, and waits for its answer. An interrupt ends the wait,
+  /// and the interrupt flag stays set.
   <T extends @Nullable Object> T await(Request<M, C, A, T> request) {
     if (thread.isCurrent()) {
       throw new IllegalStateException(

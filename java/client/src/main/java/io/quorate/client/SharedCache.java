@@ -319,8 +319,8 @@ public final class SharedCache<V> implements AutoCloseable {
       if (present != null) {
         return Optional.of(present);
       } else if (found.isChanging()) {
-        // A change of the key's source is open, so nothing is stored. The call reports success, as
-        // if that change had evicted the new value at once.
+        // A `CacheChange` that covers the key is still open, so nothing is stored. The call reports
+        // success, as if that change had evicted the new value at once.
         return Optional.empty();
       } else if (writes.run(task -> protocol.storeOnce(task, found, bytes))) {
         counters.puts.increment();

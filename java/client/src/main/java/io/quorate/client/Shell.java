@@ -244,8 +244,8 @@ final class Shell {
       result.handle((value, failure) -> Done.DONE).join();
     }
 
-    /// Waits until the work has ended, or until an interrupt. The interrupt stays set, and the work
-    /// continues.
+    /// Waits until this job has ended, or until the thread is interrupted. The interrupt flag then
+    /// stays set, and the job continues.
     void awaitEndOrInterrupt() {
       try {
         result.get();

@@ -23,7 +23,8 @@ import java.util.function.Function;
 ///
 /// Transactions are not thread-safe.
 public final class SoftwareTransaction {
-  /// The state that all views of one transaction share, whichever group they use.
+  /// The state that all `SoftwareTransaction` objects of one transaction share, whichever group
+  /// each of them reads and writes.
   private static final class State {
     boolean hasEnded;
     boolean hasMetConflict;

@@ -14,7 +14,7 @@ public final class TransactionBuilder {
     this.target = target;
   }
 
-  /// Adds conditions.
+  /// Adds conditions that must all hold for the operations of [#then] to run.
   public TransactionBuilder when(Comparison... conditions) {
     when.addAll(List.of(conditions));
     return this;

@@ -86,7 +86,7 @@ public record CacheSizes(
     return Math.max(total / divisor, Math.min(least, total / 2));
   }
 
-  /// The whole budget.
+  /// Returns the whole memory budget, which is the sum of all cache sizes, in bytes.
   public long total() {
     return storage + versions + values + otherGroups + pointers;
   }

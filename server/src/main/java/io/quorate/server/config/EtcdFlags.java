@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Most are accepted with a warning, so that configurations written for etcd work. Flags that users
 /// rely on, such as those for discovery, are refused until the feature exists.
 final class EtcdFlags {
-  /// Values that leave a setting unused.
+  /// The values of an etcd flag which mean that its setting is not used.
   private static final Set<String> NOTHING =
       Set.of("", "false", "f", "no", "n", "off", "*", "simple", "0");
 
@@ -201,7 +201,7 @@ final class EtcdFlags {
     return Stream.of(SWITCHES, VALUES, SECTIONS).flatMap(Set::stream).toList();
   }
 
-  /// The valid keys of a section.
+  /// Returns the valid keys of a section of the configuration file.
   static Set<String> keysOf(String section) {
     if (section.equals("socket-options")) {
       return Set.of("reuse-address", "reuse-port");
@@ -209,7 +209,7 @@ final class EtcdFlags {
     return section.endsWith("transport-security") ? TLS_KEYS.keySet() : Set.of();
   }
 
-  /// The name of the flag that a key of a file stands for.
+  /// Returns the name of the flag that a key of the configuration file stands for.
   static String flagOfKey(String key) {
     var flag = TLS_KEYS.get(key.substring(key.indexOf('.') + 1));
     if (flag != null && key.startsWith(PEER_SECTION)) {

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /// @param placeholder stands for the value in the help
 /// @param parser takes the flag's name and text, and throws [UsageException] for a wrong text
 record FlagType<T>(String placeholder, Notation notation, BiFunction<String, String, T> parser) {
-  /// The ways to write a value, besides plain text.
+  /// The notations in which a flag's value may be written, besides plain text.
   enum Notation {
     TEXT,
     /// A configuration file may give the value as a YAML list.

@@ -26,7 +26,7 @@ public record TlsConfig(
   private static final List<String> VERSIONS = List.of("tls1.2", "tls1.3");
   private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
 
-  /// The implementation of TLS.
+  /// The library that implements TLS.
   public enum Engine {
     AUTO,
     BORINGSSL,

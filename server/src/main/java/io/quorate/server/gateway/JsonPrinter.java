@@ -34,7 +34,7 @@ final class JsonPrinter {
           .map(ResponseHeader.getDescriptor()::findFieldByName)
           .toList();
 
-  /// A message that is being printed.
+  /// A protobuf message that is being printed, which is the response or a message nested in it.
   private static final class Level {
     final Descriptor type;
     final ProtoReader reader;

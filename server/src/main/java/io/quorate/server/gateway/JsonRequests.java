@@ -23,7 +23,7 @@ final class JsonRequests {
   /// the node notices if the client has gone.
   private static final int READ_AHEAD = 32 << 10;
 
-  /// The call that takes the requests.
+  /// The callbacks of the call that takes the parsed requests.
   interface Receiver {
     /// Called when [#hasNext] or [#isExhausted] may have become true.
     void onProgress();
@@ -46,7 +46,8 @@ final class JsonRequests {
   private int frameBytes;
   private boolean hasBodyEnded;
 
-  /// Whether all requests have been found, so that further bytes of the body are discarded.
+  /// Whether the last request of the body has been reached, or the call is closed, so that further
+  /// bytes of the body are discarded.
   private boolean hasAll;
 
   private boolean isClosed;
@@ -106,7 +107,7 @@ final class JsonRequests {
     return memory.isRefused();
   }
 
-  /// Whether all requests have been taken.
+  /// Whether the call has taken all requests of the HTTP body.
   boolean isExhausted() {
     return hasAll && !isBusy() && !isRefused();
   }

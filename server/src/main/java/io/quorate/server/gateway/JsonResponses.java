@@ -28,7 +28,7 @@ final class JsonResponses {
   /// The size of one printed part. It bounds the time of one task on the loop.
   private static final int PART_BYTES = 256 << 10;
 
-  /// The call that sends the responses.
+  /// The callbacks of the call whose responses this class writes.
   interface Sender {
     /// Called when [#unwrittenBytes] has decreased.
     void onWritten();
@@ -42,10 +42,11 @@ final class JsonResponses {
   private final Sender sender;
   private final ArrayDeque<Bytes> waiting = new ArrayDeque<>();
 
-  /// Prints the first of the waiting responses.
+  /// The printer for the first response in the queue `waiting`.
   private @Nullable JsonPrinter printer;
 
-  /// The length of the parts that were printed only to measure the first response.
+  /// The length so far of the first waiting response as JSON, while that response is printed only
+  /// to measure it.
   private long measuredBytes;
 
   private boolean isMeasured;

@@ -39,7 +39,7 @@ public interface Health {
   /// Checks that the cluster has at least this many nodes, and that each group has all its voters.
   void checkSize(int nodes, Result result);
 
-  /// Receives the result of a check.
+  /// Receives the result of a health check.
   interface Result {
     /// Called with the result of a health check.
     ///

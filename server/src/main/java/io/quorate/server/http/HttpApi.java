@@ -7,6 +7,6 @@ public interface HttpApi {
   /// The largest WebSocket frame that a client may send.
   int maxFrameBytes();
 
-  /// Starts to serve a request whose head has arrived.
+  /// Starts to serve an HTTP request whose request line and headers have arrived.
   Exchange.Listener start(Exchange exchange);
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// `/livez` and `/readyz`: named checks, each with a path of its own (etcd-H3, H4).
 final class ReadyPages {
   private interface Check {
-    /// Runs the check, and reports null for success or else an error message.
+    /// Runs this health check, and reports null for success or else an error message.
     void run(Health.Result result);
   }
 
@@ -96,8 +96,8 @@ final class ReadyPages {
   private Check shared(String key, Check check) {
     return result -> {
       var run = latestRuns.get(key);
-      // A node that is out of service starts a new run of the check, because the running one may
-      // never end.
+      // If the node is out of service, the check is started again even while an earlier run is
+      // under way, because that run may never end.
       if (run == null || run.isDone() || health.outOfService() != null) {
         var started = new CompletableFuture<Optional<String>>();
         check.run(error -> started.complete(Optional.ofNullable(error)));
@@ -108,7 +108,7 @@ final class ReadyPages {
     };
   }
 
-  /// Gives each check a page of its own.
+  /// Adds a page at `/PAGE/NAME` for each of the given health checks.
   private void add(String page, Map<String, Check> checks, Map<String, HttpPages.Page> pages) {
     checks.forEach((name, check) -> {
       counts.known(page, name);

@@ -60,7 +60,7 @@ public final class NodeProcess {
     }
   }
 
-  /// The output of all starts so far.
+  /// Returns the output that the node's process has written in all its starts so far.
   public String log() {
     try {
       return Files.exists(log) ? new String(Files.readAllBytes(log), UTF_8) : "";

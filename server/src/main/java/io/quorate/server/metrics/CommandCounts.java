@@ -29,7 +29,7 @@ final class CommandCounts implements CommandObserver {
   private final AllLocks allLocks;
   private final long slowNanos;
 
-  /// The durations of the kinds of commands that were applied.
+  /// The durations of the commands that were applied successfully, by the kind of command.
   private final Map<CommandType, DurationHistogram> done = new HashMap<>();
 
   private final Map<CommandType, DurationHistogram> failed = new HashMap<>();

@@ -33,7 +33,8 @@ final class LockCounts implements WriteObserver {
   private boolean isExpiry;
   private int reads;
 
-  /// The changes since the current read of all keys began; null unless such a read is under way.
+  /// The changes of lock keys since the running read of all lock keys began; null unless such a
+  /// read is under way.
   private @Nullable List<Changes> pending;
 
   LockCounts(KeyView store) {

@@ -54,7 +54,7 @@ public final class Measurements {
     return transactions;
   }
 
-  /// The locks in all groups.
+  /// Returns the counts of locks, added up over all groups.
   AllLocks locks() {
     return locks;
   }

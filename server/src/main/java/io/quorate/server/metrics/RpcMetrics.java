@@ -112,7 +112,8 @@ final class RpcMetrics {
                         method.name())));
   }
 
-  /// Requests to the store that are not in etcd's service `KV`.
+  /// The methods outside etcd's service `KV` that also count as requests to the store in
+  /// `etcd_server_request_duration_seconds`.
   private static final Set<String> OTHER_REQUESTS = Set.of("Alarm", "LeaseGrant", "LeaseRevoke");
 
   private static void requests(RpcCounters calls, NodeMetrics.Histograms histograms) {

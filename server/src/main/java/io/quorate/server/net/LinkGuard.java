@@ -13,7 +13,7 @@ public interface LinkGuard {
   /// Prepares a link to another node before it connects.
   void onDial(Channel link, Endpoint to);
 
-  /// Whether other nodes reach this one only with TLS.
+  /// Whether this node accepts links from other nodes only with TLS.
   default boolean acceptsOnlyTls() {
     return false;
   }

@@ -46,7 +46,8 @@ public final class NettyNetwork implements Network {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(16 << 20, 32 << 20);
 
-  /// The socket implementation of this machine, and the guard of its links.
+  /// What the network needs to open sockets: the event loop, Netty's channel classes for this
+  /// machine, and the [LinkGuard] that secures the links.
   public record Sockets(
       EventLoop loop,
       Class<? extends Channel> clientType,

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A connection that sends one request in place of a hello, and takes one answer.
+/// An outgoing connection to another node that sends one request in place of the hello (the
+/// handshake of a link), and receives one answer.
 final class Question extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Question.class);
 

@@ -113,7 +113,7 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
         Files.delete(directory);
       }
     } catch (DirectoryNotEmptyException e) {
-      // Another save has begun in the directory, so it stays.
+      // The directory is not deleted, because another save has begun in it.
     }
   }
 
@@ -133,12 +133,14 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     while (bytes.hasRemaining()) {
       marker.channel().write(bytes);
     }
-    // The list of groups must not become durable before the file names of the snapshots.
+    // The directory is forced first, because the list of groups must not become durable before the
+    // names of the snapshot files.
     Directories.force(directory);
     forceEntry(marker.moveTo(directory.resolve(LIST)));
   }
 
-  /// Makes the name of a file durable, and all other names in its directory.
+  /// Forces the directory that holds the given file, which makes the file's name and all other
+  /// names in that directory durable.
   public static void forceEntry(Path file) throws IOException {
     Directories.force(file.toRealPath().resolveSibling("."));
   }

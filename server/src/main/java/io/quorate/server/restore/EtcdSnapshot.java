@@ -71,7 +71,7 @@ public final class EtcdSnapshot {
     return BoltFile.read(file, length, SnapshotFormat.TRAILER);
   }
 
-  /// Computes the SHA-256 of the data.
+  /// Computes the SHA-256 of the snapshot file, without the checksum at its end if it has one.
   Bytes hash(Progress progress) throws IOException {
     var digest = SnapshotFormat.digest();
     for (long done = 0; done < length; done += CHUNK) {
@@ -161,7 +161,8 @@ public final class EtcdSnapshot {
     sink.lease(id, ttlSeconds);
   }
 
-  /// Reads the changes of keys.
+  /// Reads the history of the keys from etcd's bucket `key`, and passes each put and delete to the
+  /// sink.
   private static final class History {
     private final StoreImport.Sink sink;
     private final long compacted;

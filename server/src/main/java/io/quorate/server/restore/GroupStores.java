@@ -52,7 +52,7 @@ public record GroupStores(
   /// group was restored from.
   private static final String SCRATCH = "scratch";
 
-  /// Provides a snapshot of each group.
+  /// Provides the snapshot from which each group is restored.
   interface Source {
     /// Passes all parts of a group's snapshot to a reader.
     ///
@@ -145,7 +145,7 @@ public record GroupStores(
 
   /// Creates the store of `default` from a file of etcd.
   ///
-  /// @param checked what the file contains
+  /// @param checked the result of [SnapshotFile#check] for this file
   Map<String, Restored> fillFromEtcd(
       Path building, SnapshotFile file, SnapshotFile.Status checked) {
     try (var engines = new RocksEngines(building.resolve(STORE))) {

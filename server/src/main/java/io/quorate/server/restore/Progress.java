@@ -4,7 +4,7 @@ package io.quorate.server.restore;
 public interface Progress {
   Progress NONE = (_, _, _) -> {};
 
-  /// The passes over a file, in their order.
+  /// The passes over a snapshot file, in the order in which they run.
   enum Step {
     HASHING,
     CHECKING,

@@ -61,7 +61,8 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
   /// by client certificates. The node's first start deletes it.
   public static final String NEEDS_CERTIFICATES = "needs-certificates";
 
-  /// Entries that a directory without data may contain.
+  /// The names of the files and directories that a data directory may contain and still count as
+  /// empty for a restore.
   private static final Set<String> REMAINS =
       Set.of(DirectoryLock.FILE, ServerConfig.WARM_UP_DIRECTORY, BUILDING, "lost+found");
 
@@ -110,7 +111,7 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
     }
   }
 
-  /// Fills a new data directory.
+  /// Writes the restored stores into the directory in which a new data directory is built.
   private interface Filling {
     Map<String, Restored> fill(Path building) throws IOException;
   }

@@ -19,14 +19,15 @@ final class RocksBatch {
   private static final int REMOVE_FROM_FAMILY = 4;
   private static final int PUT_INTO_FAMILY = 5;
 
-  /// Maximum size of a change without key and value.
+  /// The maximum number of bytes that one change takes in an encoded batch, apart from its key and
+  /// value.
   private static final int CHANGE = 16;
 
   private final int meta;
   private final int revisions;
   private final int index;
 
-  /// Creates an encoder, given RocksDB's numbers of the three column families.
+  /// Creates an encoder of write batches, given RocksDB's ids of the three column families.
   RocksBatch(int meta, int revisions, int index) {
     this.meta = meta;
     this.revisions = revisions;

@@ -646,8 +646,8 @@ final class RocksEngine implements Engine {
     try {
       files.add(path.resolve(Files.readString(current).strip())); // CURRENT names the manifest.
     } catch (IOException e) {
-      // The manifest is left out of the list: either CURRENT itself is lost, or RocksDB will report
-      // the failing disk.
+      // CURRENT cannot be read, so the manifest that it names is left out of the live files. Either
+      // CURRENT itself is lost, or RocksDB will report the failing disk.
     }
     var tables = database.getLiveFilesMetaData();
     longKeys.measure(tables);

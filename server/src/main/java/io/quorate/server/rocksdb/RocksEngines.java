@@ -204,8 +204,9 @@ public final class RocksEngines implements Engines, AutoCloseable {
     return opened.stream().flatMap(engine -> engine.findLostFile().stream()).findFirst();
   }
 
-  /// Admits a long key only if its group uses less memory for long keys than is still free within
-  /// their shared limit. So one group cannot take all of that memory from the other groups.
+  /// All groups share one memory limit for long keys. A long key is admitted only if its group uses
+  /// less of that memory than is still free. So one group cannot take all of that memory from the
+  /// other groups.
   @Override
   public boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
     if (length <= Layout.LONG_KEY_BYTES) {
@@ -216,8 +217,8 @@ public final class RocksEngines implements Engines, AutoCloseable {
     for (var engine : opened) {
       long ownHere = engine.isOpenIn(root) ? engine.longKeyBytes(isOwn) : 0;
       others += engine.longKeyBytes((_, _) -> true) - ownHere;
-      // The maximum is taken, not the sum, because a migration briefly keeps the same keys in two
-      // engines.
+      // The group's use is the maximum over the engines, not the sum, because a group that migrates
+      // to a separate engine briefly has the same keys in two engines.
       own = Math.max(own, ownHere);
     }
     return own < settings.longKeyBytes() - others - own;

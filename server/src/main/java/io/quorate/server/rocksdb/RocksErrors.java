@@ -4,7 +4,7 @@ import io.quorate.store.storage.engine.EngineException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// Translates RocksDB's errors.
+/// Converts RocksDB's exceptions to the store's `EngineException`.
 final class RocksErrors {
   private RocksErrors() {}
 

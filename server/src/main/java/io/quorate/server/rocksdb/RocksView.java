@@ -36,7 +36,7 @@ class RocksView implements EngineView {
     return snapshot == null ? options : options.setSnapshot(snapshot);
   }
 
-  /// The bytes in an array of exactly their length.
+  /// Returns the given bytes in an array that holds nothing else.
   static byte[] exact(Bytes bytes) {
     return bytes.compact().array();
   }

@@ -23,14 +23,14 @@ final class SpaceRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceRecovery.class);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// A change of the database or of a file that may be repeated.
+  /// A write to the database or to a file, which may be repeated after a failure.
   interface Change<E extends Exception> {
     void run() throws E;
   }
 
   private SpaceRecovery() {}
 
-  /// Runs a change, and repeats it while RocksDB refuses it for lack of space.
+  /// Runs a write to the database, and repeats it while RocksDB refuses it for lack of space.
   static void run(RocksDB database, Change<RocksDBException> change) throws RocksDBException {
     try {
       change.run();
@@ -83,7 +83,8 @@ final class SpaceRecovery {
 
   private static boolean isLackOfSpace(Exception failure) {
     if (failure instanceof RocksDBException e) {
-      // A write that was waiting for the failed flush ends as `Incomplete`.
+      // The code `Incomplete` also counts as a lack of space, because a write that was waiting for
+      // the failed flush ends with that code.
       var status = e.getStatus();
       return status != null
           && (status.getSubCode() == Status.SubCode.NoSpace

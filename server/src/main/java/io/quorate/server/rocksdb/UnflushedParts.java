@@ -17,7 +17,7 @@ final class UnflushedParts {
   private final Map<Bytes, Long> bytesByStart = new HashMap<>();
   private long memtableBytes;
 
-  /// Counts a written batch toward its group.
+  /// Adds the size of a batch that was just written to the count of the batch's group.
   ///
   /// @param memtableBytes the size of the active memtables after the write. It shrinks at a flush
   synchronized void onWrite(Batch batch, long bytes, long memtableBytes) {

@@ -67,7 +67,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
     return messages;
   }
 
-  /// Makes the call that is starting count the memory of its messages in the given request.
+  /// Tells the tracer of the call that is starting to count the memory of the call's arriving
+  /// messages in the given [ArrivingRequest].
   static void countIn(ArrivingRequest request, @Nullable ArrivingMessages ofConnection) {
     var tracer = TRACER.get();
 
@@ -100,7 +101,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
     handler
         .connection()
         .forEachActiveStream(each -> {
-          // A call that has ended counts as 0, because its input is discarded.
+          // The buffered input of a call that has ended is not counted, because that input is
+          // discarded.
           sum[0] +=
               each.state().localSideOpen() ? BUFFER_FACTOR * windows.unconsumedBytes(each) : 0;
           return true;

@@ -42,8 +42,8 @@ record CallHead(
         caller, metadata, headers.get(CLIENT_VERSION), GrpcTimeout.nanosOf(headers));
   }
 
-  /// Returns the head of a call that is carried inside the multiplexed stream with this head. That
-  /// call inherits none of the stream's metadata.
+  /// Returns the `CallHead` of a call that is carried inside the multiplexed stream to which this
+  /// object belongs. That call inherits none of the stream's metadata.
   CallHead ofInner(Map<String, String> headers) {
     return new CallHead(
         caller,

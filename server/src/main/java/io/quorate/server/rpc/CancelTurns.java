@@ -27,7 +27,7 @@ final class CancelTurns extends ChannelInboundHandlerAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(CancelTurns.class);
 
-  /// The closed connections of each loop that still have calls.
+  /// For each event loop, the closed connections whose calls have not all been cancelled yet.
   private static final FastThreadLocal<Queue<Closed>> CLOSED =
       new FastThreadLocal<>() {
         @Override

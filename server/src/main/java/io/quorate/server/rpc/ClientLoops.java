@@ -52,7 +52,8 @@ public final class ClientLoops {
     return node;
   }
 
-  /// Returns the link of the client loop on which this method is called, or null on the node loop.
+  /// Returns the [Link] between the node loop and the client loop on which this method is called,
+  /// or null if it is called on the node loop.
   @Nullable Link current() {
     for (var link : links) {
       if (link.client.inEventLoop()) {

@@ -51,7 +51,7 @@ public final class ClientPort {
   private final FirstBytes firstBytes;
   private BooleanSupplier turnsAway = () -> false;
 
-  /// The parts of a client port.
+  /// The objects from which a client port is built.
   ///
   /// @param loop the loops that own the connections
   /// @param services the node's methods

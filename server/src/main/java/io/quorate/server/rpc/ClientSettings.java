@@ -20,7 +20,8 @@ final class ClientSettings {
     return in.readableBytes() >= FIRST_SETTING && in.readableBytes() >= end(in);
   }
 
-  /// Whether the settings have the [ClientMark]. Requires [#haveArrived].
+  /// Whether the client's HTTP/2 settings contain the [ClientMark], which identifies Quorate's own
+  /// client. Call this only after [#haveArrived] has returned true.
   static boolean areMarked(ByteBuf in) {
     for (int at = FIRST_SETTING; at + SETTING_BYTES <= end(in); at += SETTING_BYTES) {
       int index = in.readerIndex() + at;

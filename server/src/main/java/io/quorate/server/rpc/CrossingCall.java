@@ -51,7 +51,8 @@ final class CrossingCall {
     return client;
   }
 
-  /// Posts an event to the node loop. If the handler throws, the call ends, as it does in gRPC.
+  /// Posts an event of this call, such as a request, to the node loop. If the handler throws, the
+  /// call ends, as it does in gRPC.
   private void toNode(Runnable event, int bytes) {
     Runnable guarded =
         () -> {
@@ -65,7 +66,8 @@ final class CrossingCall {
     link.toNode().post(guarded, bytes);
   }
 
-  /// The half on the client loop, which listens to the connection.
+  /// The half of the call that runs on the client loop, where it receives gRPC's events from the
+  /// connection.
   private final class OnClientLoop extends ServerCall.Listener<InputStream> {
     /// The bytes of requests for which the node loop has not returned credit yet.
     private long requestBytes;
@@ -130,7 +132,8 @@ final class CrossingCall {
     }
   }
 
-  /// The half on the node loop, which the handler uses in place of the gRPC call.
+  /// The half of the call that runs on the node loop, where the handler uses it in place of the
+  /// gRPC call.
   private final class OnNodeLoop extends ImitatedCall {
 
     /// Requests that the handler has not asked for yet.

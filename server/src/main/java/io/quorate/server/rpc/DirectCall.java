@@ -104,7 +104,8 @@ public final class DirectCall {
     });
   }
 
-  /// Runs an event on the node loop. If the handler throws, the call ends, as it does in gRPC.
+  /// Runs an event of this call, such as a request, on the node loop. If the handler throws, the
+  /// call ends, as it does in gRPC.
   private void toNode(Runnable event) {
     try {
       node.execute(() -> {

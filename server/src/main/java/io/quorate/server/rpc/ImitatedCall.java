@@ -53,7 +53,7 @@ public abstract class ImitatedCall extends ServerCall<InputStream, Response> {
     return handler != null;
   }
 
-  /// Whether the call takes no further request or response.
+  /// Whether the call is closed, so that it accepts no further request or response.
   public final boolean isClosed() {
     return isClosed;
   }
@@ -62,7 +62,7 @@ public abstract class ImitatedCall extends ServerCall<InputStream, Response> {
     return handler != null && !isClosed && demand > 0;
   }
 
-  /// Passes a request that the handler has asked for.
+  /// Passes a request to the handler, which must have asked for it.
   public final void pass(InputStream request) {
     demand--;
     if (handler != null && !isClosed) {
@@ -70,8 +70,8 @@ public abstract class ImitatedCall extends ServerCall<InputStream, Response> {
     }
   }
 
-  /// Tells the handler that all requests have been passed. Only the first call after the start has
-  /// an effect.
+  /// Tells the handler that no further request follows. This has an effect only the first time that
+  /// it is called after [#start].
   public final void halfClose() {
     if (handler != null && !isClosed && !isHalfClosed) {
       isHalfClosed = true;

@@ -43,7 +43,8 @@ public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
     return new Reads();
   }
 
-  /// The reads of one connection. Netty decodes the bytes of a read before it completes the read.
+  /// Sets the size of each read from one connection, and times the decoding of large reads. Netty
+  /// decodes the bytes of a read before it completes the read.
   private final class Reads extends MaxMessageHandle {
     private int size = FIRST_BYTES;
 

@@ -22,7 +22,8 @@ final class KeptBuffers extends AbstractByteBufAllocator {
     super(/* preferDirect= */ true);
   }
 
-  /// Runs some work, and keeps its large buffers until it ends.
+  /// Runs the given task, and keeps the large buffers that it allocates for reuse until the task
+  /// ends.
   static void keepDuring(Runnable work) {
     var kept = new ArrayList<ByteBuf>();
     try {

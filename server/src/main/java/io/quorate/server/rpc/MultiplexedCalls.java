@@ -31,7 +31,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   /// No further request is read while this many bytes of responses wait for the client.
   private static final int WINDOW_BYTES = 64 << 10;
 
-  /// Starts the unary call of a request.
+  /// Starts the unary call that a request of the multiplexed stream carries.
   interface Starter {
     /// Starts the call that a request of the multiplexed stream carries.
     ///
@@ -183,7 +183,8 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private final class Answer extends ImitatedCall {
     private final long id;
 
-    /// The number of the request's field. The response uses the same field number.
+    /// The number of the protobuf field that holds this call in the stream's request, which depends
+    /// on the method. The response uses the same field number.
     private final int field;
 
     private @Nullable Response response;

@@ -16,7 +16,7 @@ final class OpenCalls {
   private boolean mayWait = true;
   private boolean over;
 
-  /// Registers a stream until [#onClosed].
+  /// Registers a streaming call as open, until [#onClosed] is called for it.
   void onOpened(StreamCall stream) {
     streams.add(stream);
   }

@@ -47,7 +47,8 @@ public record Response(Bytes head, Bytes body) {
       return rest.length();
     }
 
-    /// Writes both parts of the response to a stream. gRPC takes the bytes through this method.
+    /// Writes the head and the body of the response to a stream. gRPC takes the bytes through this
+    /// method.
     @Override
     public int drainTo(OutputStream target) throws IOException {
       int length = rest.length();

@@ -55,7 +55,8 @@ public final class RpcServices {
         }
       };
 
-  /// The methods that a multiplexed stream carries, by the numbers of their fields.
+  /// The methods that a multiplexed stream can carry, keyed by the number of the field of
+  /// `CallRequest` that holds the method's request.
   private static final Map<Integer, MethodDescriptor<?, ?>> MULTIPLEXED =
       Map.of(
           CallRequest.PUT_FIELD_NUMBER, KVGrpc.getPutMethod(),

@@ -7,7 +7,7 @@ import io.quorate.api.connection.Headers;
 import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.RpcError;
 
-/// The statuses with which calls fail.
+/// Creates the gRPC statuses with which calls fail.
 public final class Statuses {
   static final Status NO_REQUEST =
       Status.INTERNAL.withDescription("quorate: the call has no request message");

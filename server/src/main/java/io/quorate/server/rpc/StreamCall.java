@@ -60,7 +60,8 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   private boolean over;
   private boolean hasLeft;
 
-  /// The bytes that were sent since the buffer was last nearly empty.
+  /// The bytes of the responses that have filled gRPC's outbound buffer since that buffer was last
+  /// nearly empty. They count as unread by the client.
   private long unreadBytes;
 
   /// Whether gRPC is being asked for a request. It may deliver a buffered one within that call.

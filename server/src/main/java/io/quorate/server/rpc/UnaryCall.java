@@ -25,7 +25,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   private final OpenCalls open;
   private final Charge charge;
 
-  /// Whether the request was refused while it arrived.
+  /// Tells whether the request was refused while it was still arriving.
   private final BooleanSupplier isRefused;
 
   private final BiConsumer<Bytes, Rpc.Reply> rpc;
@@ -140,7 +140,8 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
     return isCancelled;
   }
 
-  /// Asks the handler to answer soon.
+  /// Runs the action that the handler has set with [#whenCancelled], if any, which asks the handler
+  /// to answer soon.
   void cancel() {
     var action = whenCancelled;
     if (action != null) {

@@ -50,7 +50,7 @@ public final class Tls {
                 tls.peer(), config, List.of(ownPeerUrls, config.urls().listenPeer())));
   }
 
-  /// Starts to watch the files for changes.
+  /// Starts the thread that watches the TLS files for changes, if the node has any TLS files.
   public void start() {
     if (clients.hasFiles() || peers.hasFiles()) {
       logExpiries();

@@ -55,7 +55,7 @@ public final class TlsSide {
   /// The content of the TLS files when they were last read; null if that reading failed.
   private Contexts.@Nullable Contents seen;
 
-  /// The files from which [#current] was made.
+  /// The content of the TLS files from which the contexts in [#current] were built.
   private Contexts.Contents inUse = new Contexts.Contents(Map.of());
 
   /// Creates the TLS state for clients or for peers, and loads its files if it has any.

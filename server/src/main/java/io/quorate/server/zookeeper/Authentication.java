@@ -90,12 +90,13 @@ final class Authentication {
     return busyBytes + (frames.isEmpty() ? 0 : frames.array().length);
   }
 
-  /// Takes further frames. Must be called only while this object is idle.
+  /// Accepts further complete frames from the client. Must be called only while [#isIdle] is true.
   void add(Bytes wholeFrames) {
     frames = wholeFrames;
   }
 
-  /// The next message for the tree; null if none is ready.
+  /// Returns the next message for the tree, which is an encoded login result or frames of the
+  /// client; null if none is ready.
   @Nullable Bytes next() throws MalformedException {
     if (loginResult != null) {
       var message = loginResult.encode();

@@ -59,7 +59,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   private final Authentication authentication;
   private final ArrivingRequest memory;
 
-  /// The call that stands for this connection; null until the first frame has arrived.
+  /// The imitated gRPC call through which this connection reaches its handler; null until the first
+  /// frame has arrived.
   private @Nullable Call call;
 
   private @Nullable Future<?> timer;
@@ -267,8 +268,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (channel.isWritable() && call != null) {
-      // The handler is told in a later task, because the writability may change within one of the
-      // handler's own calls.
+      // The call's handler is told in a later task that it may send more, because the channel's
+      // writability may change while the handler itself is running.
       channel.eventLoop().execute(call::onResponsesRead);
     }
   }

@@ -419,7 +419,7 @@ public final class Call<Q, A> {
     /// What the last finished attempt has shown about the endpoint.
     private Finding found = Finding.NOTHING;
 
-    /// The start of the wait for a connection or an answer.
+    /// The time at which the attempt began its current wait for a connection or an answer.
     private long waitsSince;
 
     private boolean awaitsLogin;

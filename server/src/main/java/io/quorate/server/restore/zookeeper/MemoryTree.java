@@ -49,7 +49,8 @@ final class MemoryTree {
     }
   }
 
-  /// Notes that the tree may have changes up to this zxid.
+  /// Records that the tree may contain changes up to the given zxid, unless a higher zxid is
+  /// already recorded.
   void reach(long zxid) {
     newestZxid = Math.max(newestZxid, zxid);
   }

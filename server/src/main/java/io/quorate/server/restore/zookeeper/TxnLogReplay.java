@@ -38,7 +38,8 @@ final class TxnLogReplay {
     this.zxid = zxid;
   }
 
-  /// The zxid of the last transaction, or of the snapshot.
+  /// Returns the zxid of the last transaction that was applied, or the zxid of the snapshot if none
+  /// was applied.
   long zxid() {
     return zxid;
   }

@@ -46,7 +46,7 @@ public final class SaslExchange {
           "Specified version of key",
           "the keytab is older or newer than the client's ticket");
 
-  /// The result of a step.
+  /// The result of one step of the SASL exchange.
   public sealed interface Step {}
 
   /// A step of the exchange that has succeeded.
