@@ -54,7 +54,7 @@ public final class Main extends CommandGroup {
     Security.setProperty("networkaddress.cache.ttl", "0");
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
     if (Boolean.getBoolean("quorate.limitsHeap")) {
-      // the launcher sets this property
+      // the launcher script `bin/quorate` sets `quorate.limitsHeap`
       HeapLimiter.start();
     }
     int exit = run(arguments);

@@ -167,7 +167,7 @@ public final class CompareCommand extends BaseCommand {
     boolean existed = Files.exists(file);
     try (var _ =
         Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      // Opening the file has shown that it is writable.
+      // Nothing is written: opening the output file is enough to show that it is writable.
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "%s %s cannot be written: %s".formatted(option, file, FileErrors.reason(file, e)), e);

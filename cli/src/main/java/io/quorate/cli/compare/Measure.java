@@ -166,7 +166,8 @@ public enum Measure {
   CODE_SIZE(
       Part.CODE, "compiled code of the protocol", "KiB", Better.LESS, "Little code to understand");
 
-  /// The part of the run that measures a quantity.
+  /// The part of a `quorate compare` run in which a quantity is measured, with its title and a
+  /// description of its method.
   public enum Part {
     WRITES(
         "What a write costs, simulated",

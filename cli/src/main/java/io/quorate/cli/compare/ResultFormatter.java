@@ -3,7 +3,7 @@ package io.quorate.cli.compare;
 import java.util.List;
 import java.util.Locale;
 
-/// Formats numbers and lists.
+/// Formats the numbers, durations and lists in the results of `quorate compare`.
 final class ResultFormatter {
   private ResultFormatter() {}
 

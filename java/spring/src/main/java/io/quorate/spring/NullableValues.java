@@ -12,7 +12,7 @@ import org.springframework.cache.support.SimpleValueWrapper;
 record NullableValues(Codec<ValueWrapper> codec) implements Codec<ValueWrapper> {
   private static final byte PRESENT = '=';
 
-  /// Wraps a codec of the application.
+  /// Wraps a codec that the application has supplied, so that it also handles `null`.
   @SuppressWarnings("unchecked") // the application has promised that the codec takes all values
   static <V> NullableValues of(Codec<V> own) {
     return new NullableValues(

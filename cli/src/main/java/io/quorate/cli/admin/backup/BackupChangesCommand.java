@@ -81,7 +81,7 @@ final class BackupChangesCommand extends ReplayCommand {
   private @Nullable Change last;
   private @Nullable Change lastDelete;
 
-  /// The number of changes with the revision of [#last].
+  /// The number of changes found so far that have the same revision as the latest change, [#last].
   private long ofRevision;
 
   @Override

@@ -151,7 +151,7 @@ final class Rclone implements ReadableFiles {
     }
   }
 
-  /// One process of rclone.
+  /// One invocation of rclone, which runs as a child process.
   private final class Call implements Closeable {
     private final String verb;
     private final Process process;

@@ -9,7 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// A command that replays an archive.
+/// The base class of the commands that replay an archive. It has their option `--work-dir`, and
+/// prints their warnings.
 abstract class ReplayCommand extends ArchiveCommand {
   @Option(
       names = "--work-dir",

@@ -105,7 +105,7 @@ final class GroupRestoreCommand extends ClusterCommand {
   /// The verified data that the group is restored from.
   ///
   /// @param isImport whether they come from etcd or ZooKeeper, and are known to be complete
-  /// @param reader passes them to a writer
+  /// @param reader passes the data to the given writer
   /// @param largest the largest znode; null unless the data come from ZooKeeper
   /// @param users the users to import; null if none are to be imported
   private record Content(

@@ -164,8 +164,8 @@ public final class GroupSettingOptions {
     }
   }
 
-  /// Warnings about the group's zones. A lack of nodes is no error, because a zone may get its
-  /// nodes later.
+  /// Returns warnings about zone settings of the group that the cluster's nodes cannot satisfy. A
+  /// zone with too few nodes is no error, because it may get its nodes later.
   private List<String> zoneWarnings(QuorateClient client, String name) {
     if (Stream.of(replicas, zones, learnerZones, leaderZone).allMatch(Objects::isNull)) {
       return List.of();

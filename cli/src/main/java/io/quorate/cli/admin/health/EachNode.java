@@ -14,7 +14,7 @@ import java.util.List;
 /// Runs the same task at each node, and prints how long it took there. Nodes that refuse because
 /// the group is placed elsewhere are left out.
 public final class EachNode {
-  /// What to do at a node.
+  /// The task that a command runs at each node, through a client that calls only that node.
   public interface Task {
     void run(QuorateClient node);
   }

@@ -32,7 +32,7 @@ abstract class MoveStep extends ClusterCommand {
 
   final Clock clock = new SystemClock();
 
-  /// The options of the commands that keep data on disk.
+  /// The option `--spool-dir`, for the commands that keep etcd's snapshot and changes on disk.
   static final class SpoolOption {
     @Option(
         names = "--spool-dir",

@@ -88,7 +88,8 @@ final class PartFile implements Closeable {
     return completeAs(file);
   }
 
-  /// Completes the file under another name, for a file whose name depends on its content.
+  /// Completes the download by moving the `.part` file to `target` instead of the name it was
+  /// opened for. This is for a file whose name depends on its content.
   Path completeAs(Path target) throws IOException {
     return taken.moveTo(target);
   }

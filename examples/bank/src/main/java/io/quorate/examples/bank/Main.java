@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The commands of the bank.
+/// The command-line program of the bank example.
 public final class Main {
   private static final String USAGE =
       """

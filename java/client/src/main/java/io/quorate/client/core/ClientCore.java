@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The owner of all state of a client.
+/// The deterministic core of one client. It owns all of the client's state, such as its endpoints,
+/// its login and its call counters.
 public final class ClientCore {
 
   /// A service of Quorate that etcd lacks.
@@ -79,7 +80,8 @@ public final class ClientCore {
     firstList = new MemberFollower(this, interval, addressOfUrl).begin();
   }
 
-  /// Begins a task with the time limits of a view.
+  /// Begins a [Task] whose calls use the settings of a [View]. The view's time limits count from
+  /// now.
   public Task begin(View view) {
     return new Task(this, view, new Scope(all), 0, 0).restarted();
   }

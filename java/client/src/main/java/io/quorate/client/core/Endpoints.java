@@ -37,12 +37,13 @@ final class Endpoints {
     return inUse.stream().toArray();
   }
 
-  /// The addresses that are in use.
+  /// The addresses of the endpoints that are in use, which excludes those that were dropped.
   List<String> addresses() {
     return inUse.stream().mapToObj(index -> all.get(index).address()).toList();
   }
 
-  /// The number of endpoints that a view may call.
+  /// The number of endpoints that calls with this [View] may use: 1 if the view names an endpoint,
+  /// and otherwise all that are in use.
   int count(View view) {
     return view.endpoint() == View.ANY_ENDPOINT ? inUse.cardinality() : 1;
   }
@@ -55,8 +56,9 @@ final class Endpoints {
     return view.endpoint() == View.ANY_ENDPOINT ? preferred : view.endpoint();
   }
 
-  /// The first endpoint that a view may call and that passes a test, in circular order from
-  /// `start`; or [#NONE].
+  /// Returns the index of the first endpoint that calls with this [View] may use and that
+  /// `isWanted` accepts, or [#NONE] if there is none. The search goes in circular order from
+  /// `start`.
   int find(View view, int start, IntPredicate isWanted) {
     for (int step = 0; step < all.size(); step++) {
       int index = (start + step) % all.size();
@@ -67,7 +69,7 @@ final class Endpoints {
     return NONE;
   }
 
-  /// The endpoint in use that has this URL; or [#NONE].
+  /// Returns the index of the endpoint with this URL, or [#NONE] if no endpoint in use has it.
   int indexOfUrl(String url) {
     return find(View.DEFAULT, 0, index -> all.get(index).url().equals(url));
   }
@@ -76,14 +78,14 @@ final class Endpoints {
     preferred = find(View.DEFAULT, index, any -> true);
   }
 
-  /// Makes an endpoint the preferred one because it is nearer. Each [Route] then chooses its
-  /// endpoint anew, starting from that one.
+  /// Makes an endpoint the preferred one because it is nearer or faster. Each [Route] then chooses
+  /// its endpoint anew, starting from that one.
   void moveTo(int index) {
     prefer(index);
     moves++;
   }
 
-  /// How often [#moveTo] was called.
+  /// The number of times that [#moveTo] has moved the client to a nearer or faster endpoint.
   int moves() {
     return moves;
   }

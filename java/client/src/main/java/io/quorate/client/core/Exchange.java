@@ -68,22 +68,26 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
     return endpoint;
   }
 
-  /// Returns a time that is known to lie before the node received this call's first request.
+  /// Returns the time at which this gRPC call was opened, which is before the node received its
+  /// first request.
   Instants sent() {
     return sent;
   }
 
-  /// Whether the node has set a key of the response metadata.
+  /// Whether the node's response metadata contain the given key. This is known only after the call
+  /// has ended.
   boolean has(String key) {
     return metadata.apply(key) != null;
   }
 
-  /// Whether the node has answered for a group that the client knows to be deleted.
+  /// Whether the node's response comes from an earlier group of the same name, which the client
+  /// knows to be deleted.
   boolean isOutdated() {
     return isOutdated;
   }
 
-  /// Whether the node has said that it lacks the group's replica.
+  /// Whether the node has forwarded the call because it has no replica of the group. Its response
+  /// then lists the URLs of the replicas.
   boolean isForwarded() {
     return isForwarded;
   }

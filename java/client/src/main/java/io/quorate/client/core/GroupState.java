@@ -125,7 +125,8 @@ public final class GroupState {
     return header.getRaftTerm() >>> Integer.SIZE;
   }
 
-  /// Runs [#verifyHistory(Task)] as a background task.
+  /// Checks in the background whether the group's data were replaced, as [#verifyHistory(Task)]
+  /// describes.
   void verifyHistory() {
     verifyHistory(core.begin(view));
   }

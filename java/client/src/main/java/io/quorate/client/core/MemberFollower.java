@@ -48,7 +48,7 @@ final class MemberFollower {
 
   /// Starts to follow the members.
   ///
-  /// @return a promise that ends when the first listing of the members has ended
+  /// @return a promise that completes or fails together with the first listing of the members
   Promise<Done> begin() {
     endpoints.onFailure(this::onFailure);
     return refresh();

@@ -62,8 +62,8 @@ public final class RangeFollower {
   /// The revision that each call of [#sync] waits for.
   private final Map<Promise<Done>, Long> awaited = new LinkedHashMap<>();
 
-  /// The latest time for which the copy is confirmed: it has all writes that were completed before
-  /// that time.
+  /// The latest time for which the copy of the range is confirmed to be current: it has all writes
+  /// that were completed before that time.
   private volatile @Nullable Instants confirmed;
 
   /// The [History] of the group from which the copy was loaded; null before the first load.

@@ -95,7 +95,7 @@ public final class ResumingWatch {
     return begun;
   }
 
-  /// Requests a call of [Listener#onProgress].
+  /// Asks the server for a progress notification, which is passed to [Listener#onProgress].
   public void requestProgress() {
     isProgressRequested = true;
     if (leg != null) {
@@ -196,7 +196,8 @@ public final class ResumingWatch {
     final Task timers = task.child().endless();
     private Loop.Timer progressRetry = Loop.Timer.NONE;
 
-    /// Whether the next progress notification answers the periodic check of an idle watch.
+    /// Whether the next progress notification answers the request that an idle watch sends
+    /// periodically.
     private boolean isChecking;
 
     /// The number of the listener's requests for progress that the node may still answer.

@@ -23,13 +23,13 @@ public final class Ages {
   /// Starts to measure ages from the heads of the existing log files.
   ///
   /// @param fileMillis the age at which a log file is sealed
-  /// @param heads the heads of the log files, oldest first
+  /// @param heads the summaries of the log files' first frames, oldest first
   public Ages(long fileMillis, Collection<FileHead> heads) {
     this.maxSpanMillis = 2 * fileMillis;
     heads.forEach(this::add);
   }
 
-  /// Adds the next log file, given by its head.
+  /// Adds the next log file, given by the summary of its first frame.
   public void add(FileHead next) {
     boolean hasMarks = last != null && next.previousLength() != last.length();
     beginnings.put(next.number(), hasMarks ? at(next.time()) : beginningOf(next.number()));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param generations the generations (each a base and its log), oldest first
 /// @param stretches the runs of consecutive log files, oldest first
-/// @param heads the heads of the log files, by their numbers
+/// @param heads the summary of each log file's first frame, by the number of the file
 /// @param lastNumber the highest number of a log file or a base; 0 if there is none
 
 public record Catalog(

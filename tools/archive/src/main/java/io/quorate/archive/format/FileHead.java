@@ -53,7 +53,7 @@ public record FileHead(
         !head.positions().knowsEndedGroups());
   }
 
-  /// Reads the head of a log file.
+  /// Reads the first frame of a log file, and returns its summary.
   public static FileHead read(Archive archive, long number, long size)
       throws IOException, DamagedFileException {
     try (var frames = new Frames(archive, archive.name(FileKind.LOG, number), 0, size)) {
@@ -61,7 +61,8 @@ public record FileHead(
     }
   }
 
-  /// Encodes the index file. It lists the heads, so that a reader need not fetch each log file.
+  /// Encodes an archive's index file. It lists the [FileHead]s of the log files, so that a reader
+  /// need not fetch each log file.
   public static Bytes encodeIndex(Collection<FileHead> heads, Compression compression) {
     return Frames.encode(INDEX.encode(List.copyOf(heads)), compression);
   }

@@ -103,7 +103,7 @@ public final class Frames implements Closeable {
     position += HEADER + header.packed;
   }
 
-  /// Checks the frames of a file up to an offset.
+  /// Verifies the checksums of a file's frames, from its beginning up to the offset `end`.
   static void check(Archive archive, String name, long end, LongConsumer onChecked)
       throws IOException, DamagedFileException {
     try (var frames = new Frames(archive, name, 0, end)) {

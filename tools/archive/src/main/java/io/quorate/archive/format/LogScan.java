@@ -20,8 +20,8 @@ final class LogScan {
   final NavigableMap<Long, FileHead> heads = new TreeMap<>();
   final Set<Problem> problems = new LinkedHashSet<>();
 
-  /// The highest number of a log file. A last file that contains nothing but a torn head does not
-  /// count.
+  /// The highest number of a log file. The last file does not count if it contains nothing but an
+  /// incompletely written first frame.
   long lastNumber;
 
   private final Archive archive;
@@ -33,17 +33,18 @@ final class LogScan {
 
   private @Nullable FileHead head;
 
-  /// The positions of the groups in the last head that was read from a log file, rather than taken
-  /// from the index.
+  /// The log positions of the groups in the most recent [LogHead] that the scan has read from a log
+  /// file. The [FileHead]s in the archive's index file have no positions.
   private Positions groups = new Positions(0);
 
-  /// The highest revision of any group that has ended, as in [Positions#endedRevision].
+  /// The highest revision that any deleted group has reached, as in [Positions#endedRevision].
   private long endedRevision;
 
   /// Scans the log files of an archive.
   ///
   /// @param sizes the sizes of the log files, by their numbers
-  /// @param indexed the heads that the archive's index has, which need not be read from their files
+  /// @param indexed the [FileHead]s that the archive's index file lists, which need not be read
+  ///   from their log files
   /// @param onChecked see [Catalog#check]; null to skip the checksums within the files
   LogScan(
       Archive archive,
@@ -183,8 +184,8 @@ final class LogScan {
 
   /// A summary of the valid part of a log file.
   ///
-  /// @param head the file's head, with its positions advanced past the marks; null if the head is
-  ///   damaged
+  /// @param head the file's first frame, with its log positions advanced past the file's [Mark]s;
+  ///   null if that frame is damaged
   /// @param damage a description of the damage; null if the file is intact, or only its end is torn
   private record Marks(
       @Nullable LogHead head, int count, long until, long length, @Nullable String damage) {}

@@ -78,7 +78,7 @@ public final class MarkReader implements Closeable {
     return archive.name(FileKind.LOG, point.file());
   }
 
-  /// The number of bytes that were read.
+  /// The number of bytes that this reader has read from all log files so far.
   public long position() {
     return earlierBytes + (frames == null ? 0 : frames.position());
   }

@@ -96,8 +96,8 @@ public final class Positions {
     knowsEndedGroups = true;
   }
 
-  /// Whether these positions include the highest revision of the groups that have ended. The head
-  /// of a file that version 0.7.0 wrote does not.
+  /// Whether these positions include the highest revision of the deleted groups. The positions in a
+  /// [LogHead] that version 0.7.0 wrote do not.
   boolean knowsEndedGroups() {
     return knowsEndedGroups;
   }

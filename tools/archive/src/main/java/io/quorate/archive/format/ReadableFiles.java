@@ -16,7 +16,7 @@ public interface ReadableFiles {
     }
   }
 
-  /// The sizes of the files by their names.
+  /// Lists the files, and returns the size of each by its name.
   SortedMap<String, Long> list() throws IOException;
 
   InputStream read(String name, long offset) throws IOException;

@@ -19,11 +19,13 @@ public record Stretch(
     @Nullable String damage) {
   /// One log file of a [Stretch].
   ///
-  /// @param until the time in the next file's head, which is the time of this file's last mark
+  /// @param until the time in the next file's [LogHead], which is the time of this file's last
+  ///   [Mark]
   /// @param length the length of the file's valid part, in bytes
   public record File(FileHead head, long until, long length) {
-    /// How far the times in a log file of version 0.7.0 may lie outside the range that the heads
-    /// show. That version sealed a file when the clock had moved by a minute in either direction.
+    /// How far the times in a log file of version 0.7.0 may lie outside the range between the times
+    /// in its own [LogHead] and in that of the next file. That version sealed a file when the clock
+    /// had moved by a minute in either direction.
     private static final long OLD_RANGE_MILLIS = 120_000;
 
     /// Whether this log file exists only to record a jump of the wall clock. Such a file has no

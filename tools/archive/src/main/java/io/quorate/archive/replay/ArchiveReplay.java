@@ -58,7 +58,7 @@ public final class ArchiveReplay implements Closeable {
   /// Describes the restore point (mark) with which a log entry reached the archive.
   ///
   /// @param before the time of the previous moment that can be restored
-  /// @param pointBefore the point of that moment
+  /// @param pointBefore the position of that previous moment in the archived log
   record Arrival(long time, long before, LogPoint pointBefore, String file) {}
 
   /// A log entry that has been read from the archive, but not applied yet.
@@ -66,7 +66,8 @@ public final class ArchiveReplay implements Closeable {
   /// @param revision the revision that the group had after it; 0 if it is unknown
   private record Waiting(Entry entry, long revision, Arrival arrival) {}
 
-  /// The dependencies that all replays of an archive share.
+  /// What all replays of an archive need from their caller: temporary storage, and a receiver for
+  /// progress and warnings.
   public record Ports(Workspace.Factory workspaces, Progress progress) {
     /// Warns if the retention policy has deleted the generation during a replay. The generation's
     /// missing files then look like damage, although they are not.
@@ -288,8 +289,8 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  /// Whether the replay leaves a group out, because it is not selected or was deleted before the
-  /// base.
+  /// Whether the replay skips the group with this number, because the group is not selected or was
+  /// deleted before the base backup.
   private boolean isLeftOut(int number) {
     return number <= directory.lastNumber() && !groups.containsKey(number);
   }
@@ -391,7 +392,7 @@ public final class ArchiveReplay implements Closeable {
     return point;
   }
 
-  /// The id of the moment at [#point].
+  /// The id of the restorable moment at the replay's current position, [#point].
   MomentId id() {
     return idAt(point);
   }
@@ -423,9 +424,10 @@ public final class ArchiveReplay implements Closeable {
     return lagMillis;
   }
 
-  /// Returns the requested groups that exist under a name at this point of the replay, in the order
-  /// of their numbers. A group that has reached the wanted revision counts even if it is deleted,
-  /// because its last entries may reach the archive together with its deletion, or after it.
+  /// Returns the requested groups that the directory of groups lists by name at this point of the
+  /// replay, in the order of their numbers. A group that has reached the wanted revision is
+  /// included even if it is deleted, because its last entries may reach the archive together with
+  /// its deletion, or after it.
   public List<ReplayedGroup> named() {
     return groups.values().stream()
         .filter(each -> (directory.exists(each.number()) || each.hasEnded()) && isWanted(each))
@@ -442,7 +444,7 @@ public final class ArchiveReplay implements Closeable {
     return selection.equals(Selection.ALL);
   }
 
-  /// The highest number that a group has had so far.
+  /// The highest group number that the cluster had assigned at this point of the replay.
   int lastGroup() {
     return directory.lastNumber();
   }

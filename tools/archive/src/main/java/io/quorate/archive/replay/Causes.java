@@ -57,8 +57,8 @@ final class Causes {
 
   /// Whether an entry of a group may be applied now, or must wait for its causes in other groups.
   ///
-  /// @param heedsTransactions whether the steps of transactions across groups wait; false if the
-  ///   result need not agree with other groups
+  /// @param heedsTransactions whether the steps of transactions across groups have to wait for
+  ///   their causes too; false if the replayed group need not be consistent with other groups
   boolean allow(ReplayedGroup group, Entry entry, boolean heedsTransactions) {
     if (isUnnamed(group.number()) && isLoaded(group)) {
       return false;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of an archive at one restorable moment, obtained by a replay. It can be written out as
 /// an ordinary backup.
 public final class Extraction implements Closeable {
-  /// Takes the bytes of a snapshot file.
+  /// Receives the content of a snapshot file, one chunk at a time.
   public interface Sink {
     void take(StoreSnapshot.Chunk chunk) throws IOException;
   }
@@ -127,13 +127,13 @@ public final class Extraction implements Closeable {
 
   /// Replays the log up to the requested moment.
   ///
-  /// @return false if the base is too new for the moment
+  /// @return false if the base backup is too new to restore that moment from it
   private boolean reaches(@Nullable String group) throws IOException {
     boolean isOwnBase = generation.number() <= id.base();
     try {
-      // The base backup that the requested id names may already contain the wanted revision. A
-      // replay from an older base may then have to continue past the id's log point to reach that
-      // revision.
+      // The requested id names a base backup and a position in the archived log. That base may
+      // already contain the wanted revision, so a replay from an older base may have to continue
+      // past that position to reach the revision.
       replay.advance(
           id.hasAllGroups() || generation.number() >= id.base() ? id.point() : LogPoint.END,
           () -> false);
@@ -193,8 +193,8 @@ public final class Extraction implements Closeable {
     if (candidates.size() != 1 || !revisions.keepsItsGroup(candidates.getFirst())) {
       return of(ports, catalog, revisions.find(), group);
     }
-    // Only one group with the requested name can have had the wanted revision, so no replay is
-    // needed to find the group.
+    // Only one group with this name can have had the wanted revision, so no replay is needed to
+    // find out which group is meant.
     return of(ports, catalog, candidates.getFirst().last().ofGroup(0, revision), group);
   }
 
@@ -248,10 +248,10 @@ public final class Extraction implements Closeable {
     return extraction;
   }
 
-  /// The id of the extracted moment.
+  /// Returns the id of the archive's moment whose state was extracted.
   public MomentId id() {
-    // If the operator has asked for a revision, the id contains neither the group's number nor the
-    // restore point, so both are taken from the replay.
+    // If the operator has asked for a revision, the requested id lacks the group's number and the
+    // exact restore point, so both are taken from the replay.
     return id.group() == 0 && id.revision() != 0
         ? replay.id().ofGroup(replay.named().getFirst().number(), id.revision())
         : id;
@@ -297,9 +297,9 @@ public final class Extraction implements Closeable {
 
   /// Writes the snapshot of a group.
   ///
-  /// @param bump if it is above 0, the snapshot has no history, and its revision is this much above
-  ///   all archived revisions of the group and its successors. If it is empty, the restore will
-  ///   continue at the revision floor, which the restore derives from the clock
+  /// @param bump a positive value removes the snapshot's history, and sets its revision this much
+  ///   above all archived revisions of the group and its successors. With an empty value, the
+  ///   restore will continue at the revision floor, which it derives from the clock
   /// @return the revision of the snapshot
   public long write(ReplayedGroup group, OptionalLong bump, Sink sink) throws IOException {
     endTransactions();

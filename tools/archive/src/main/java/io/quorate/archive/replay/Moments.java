@@ -122,8 +122,8 @@ public final class Moments {
 
   /// Searches one log file for the moments that match a time, and adds them to `found`.
   ///
-  /// @return whether later marks with that time must still be skipped, because they are older than
-  ///   the base
+  /// @return whether the restore points that follow must still be skipped, because they are older
+  ///   than the base backup
   private boolean findInFile(
       Generation generation, Stretch.File file, long time, boolean wasBeforeBase, List<Found> found)
       throws IOException {

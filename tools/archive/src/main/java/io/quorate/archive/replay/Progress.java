@@ -2,7 +2,8 @@ package io.quorate.archive.replay;
 
 /// Receives the progress and the warnings of a replay.
 public interface Progress {
-  /// The parts of the work, in their order.
+  /// The steps whose progress is reported, in their order: loading the base backup, replaying the
+  /// log, and writing the snapshot.
   enum Step {
     BASE,
     LOG,

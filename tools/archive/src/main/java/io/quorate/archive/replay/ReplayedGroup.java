@@ -30,7 +30,8 @@ public final class ReplayedGroup {
   private long lastRevision = Long.MAX_VALUE;
   private boolean isNamed;
 
-  /// The revision of the store before each command of the last entry.
+  /// For each command of the last log entry, the revision that the store had just before that
+  /// command.
   private final NavigableSet<Long> commandStarts = new TreeSet<>();
 
   /// Wraps the store of a group for a replay.
@@ -64,7 +65,8 @@ public final class ReplayedGroup {
     return tail.applied().index();
   }
 
-  /// Records that the group has its name: its restore has finished, or it needed none.
+  /// Records that the directory of groups now lists this group by name, because its restore has
+  /// finished or it needed none.
   void onNamed() {
     isNamed = true;
   }

@@ -27,8 +27,8 @@ final class Revisions {
   private final String name;
   private final long revision;
 
-  /// For each group that has had the revision, the line that offers it to the operator, by the
-  /// group's number.
+  /// For each group that has had the wanted revision, the line that describes it in a list of
+  /// choices for the operator. The key is the group's number.
   private final Map<Integer, String> choices = new TreeMap<>();
 
   private @Nullable MomentId found;
@@ -40,7 +40,8 @@ final class Revisions {
     this.revision = revision;
   }
 
-  /// The generations in which a group of that name may have had the revision, oldest first.
+  /// Returns the generations in which a group with the requested name may have had the requested
+  /// revision, oldest first.
   List<Generation> candidates() {
     var all = new Moments(catalog).all();
     var candidates = new ArrayList<Generation>();
@@ -125,7 +126,8 @@ final class Revisions {
   private final class Search implements ArchiveReplay.Observer {
     private @Nullable ArchiveReplay replay;
 
-    /// The numbers of the groups that have not passed the revision yet.
+    /// The numbers of the groups that have the requested name, and have not reached the wanted
+    /// revision yet.
     private final Set<Integer> before = new TreeSet<>();
 
     @Override

@@ -5,7 +5,7 @@ import io.quorate.services.groups.KvStores;
 import java.io.Closeable;
 import java.io.IOException;
 
-/// Port to the empty storage of one replay.
+/// Port to the temporary storage of one replay, which starts empty.
 public interface Workspace extends Closeable {
   /// Creates workspaces. Each replay gets a new one.
   interface Factory {

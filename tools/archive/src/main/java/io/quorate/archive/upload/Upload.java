@@ -37,8 +37,8 @@ public final class Upload {
   /// The sizes of the files in the bucket, by their names. This object's monitor guards the map.
   private final Map<String, Long> uploaded = new TreeMap<>();
 
-  /// The heads of the log files in the directory and in the bucket. This object's monitor guards
-  /// the map.
+  /// The summaries of the first frames of the log files in the directory and in the bucket, by file
+  /// number. This object's monitor guards the map.
   private final NavigableMap<Long, FileHead> heads = new TreeMap<>();
 
   /// The number of the log file that divides the work: [#sendLog] uploads the log files from this
@@ -180,7 +180,8 @@ public final class Upload {
     return false;
   }
 
-  /// Returns the number of the oldest base that the retention policy keeps, or 0 if it keeps all.
+  /// Returns the number of the oldest base backup that the retention policy keeps, or 0 if no base
+  /// has expired.
   private long oldestKept(Collection<Long> localBases) {
     var known = headsNow();
     var ages = new Ages(fileMillis, known.values());
@@ -251,8 +252,8 @@ public final class Upload {
         heads.put(number, head);
       }
     } catch (DamagedFileException e) {
-      // A damaged head is ignored here, because the archiver reports the damage, and a reader of
-      // the copy finds it as well.
+      // A log file whose first frame is damaged is ignored here, because the archiver reports the
+      // damage, and a reader of the uploaded copy finds it as well.
     }
   }
 

@@ -49,7 +49,8 @@ public final class Archiver {
     /// it has grown, so it should stay small.
     public static final Limits UPLOADED = new Limits(1_000, 60_000, 8 << 20, 256 << 20);
 
-    /// The time between two listings of the directory.
+    /// How often the archiver lists the files in the archive's directory, as an interval in
+    /// milliseconds.
     long listMillis() {
       return fileMillis / 6;
     }
@@ -87,7 +88,8 @@ public final class Archiver {
   private boolean isBasePaused;
   private long basePauseMillis = FIRST_PAUSE_MILLIS;
 
-  /// The time of the archive's last moment when the command started; 0 if there was none.
+  /// The time of the newest restorable moment that the archive had when this command started; 0 if
+  /// it had none.
   private final long earlierMarkTime;
 
   private Status.@Nullable End end;
@@ -203,7 +205,7 @@ public final class Archiver {
     return hasWritten;
   }
 
-  /// The latest status. Any thread may call this.
+  /// Returns the archiver's most recently published [Status]. Any thread may call this method.
   Status status() {
     return status;
   }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// new one beside the archives of other clusters. It also begins a new archive if the files of the
 /// current one are removed.
 public final class BackupRun {
-  /// Port to the locks in the directory.
+  /// Port to the lock files in the archive's directory, which keep other backup commands from
+  /// writing the same archive.
   public interface Locks {
     /// Takes a lock and holds it until the command ends. Throws if another command holds it.
     /// Creates the directory and the lock again if they were removed.
@@ -151,7 +152,7 @@ public final class BackupRun {
     if (archive.id().suffix() != 0) {
       return archive;
     }
-    // the suffix is changed so that it differs from the one that a new archive would get
+    // the archive's id gets a different suffix than the one that this run would give a new archive
     var id = new ArchiveId(cluster, suffix % ArchiveId.MAX_SUFFIX + 1);
     files.touch(Archives.idFile(id));
     return new Archive(id, "", files, compression);
@@ -179,7 +180,7 @@ public final class BackupRun {
     }
   }
 
-  /// The latest status. Any thread may call this.
+  /// Returns the latest [Status] of this backup run. Any thread may call this method.
   public Status status() {
     var present = archiver;
     return (present == null ? Status.NONE : present.status()).withFailures(failures);

@@ -109,7 +109,7 @@ public final class BaseWriter {
     return isAbandoned;
   }
 
-  /// The time of the base, as in [BaseIndex#time].
+  /// The time of the base backup in milliseconds since 1970, as in [BaseIndex#time].
   long time() {
     return time;
   }

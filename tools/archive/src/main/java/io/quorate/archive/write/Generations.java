@@ -60,7 +60,7 @@ final class Generations {
     return bases.peekLast();
   }
 
-  /// The number of the oldest base; 0 if there is no base.
+  /// The number of the oldest base backup; 0 if the archive has none.
   long oldestNumber() {
     return bases.isEmpty() ? 0 : bases.getFirst().number;
   }
@@ -73,7 +73,7 @@ final class Generations {
     damaged.add(bases.getLast().number);
   }
 
-  /// The size of all files at the last [#measure].
+  /// The total size of the archive's files at the last [#measure].
   long totalBytes() {
     return totalBytes;
   }

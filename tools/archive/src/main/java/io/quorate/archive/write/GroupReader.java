@@ -27,7 +27,8 @@ final class GroupReader {
   private final Loop loop;
   private final int group;
 
-  /// How far the log has been read; null until a node has reported where the log ends.
+  /// The position up to which the group's log has been read; null until a node has reported where
+  /// that log ends.
   private @Nullable Position position;
 
   /// Which node to ask. 0 leaves the choice to the client, and n selects the n-th node.
@@ -49,7 +50,8 @@ final class GroupReader {
 
   /// Creates the reader of one group's log.
   ///
-  /// @param currentAt the initial value of [#currentAt]
+  /// @param currentAt the time up to which the group's log counts as read at the start; the initial
+  ///   value of [#currentAt]
   GroupReader(
       LogReaders all,
       Source source,

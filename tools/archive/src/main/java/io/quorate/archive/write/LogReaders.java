@@ -64,7 +64,8 @@ final class LogReaders {
   /// field is null until the group `default` has answered.
   private @Nullable Positions marked;
 
-  /// The applied index of `default` that [#lastGroup] and [#isRestoring] come from; -1 at first.
+  /// The applied index of the group `default` at which [#lastGroup] and [#isRestoring] were read;
+  /// -1 until its first answer.
   private long directoryIndex = -1;
 
   private int lastGroup;

@@ -33,7 +33,7 @@ final class LogWriter {
   /// The number of the newest file; 0 if there is none.
   private long number;
 
-  /// The time in the head of the newest log file.
+  /// The time that is recorded in the first frame of the newest log file.
   private long begunAt;
 
   private long markedAt;

@@ -29,7 +29,8 @@ public final class EtcdUsers {
 
   /// Reads the current fingerprint of etcd's users and roles.
   ///
-  /// @param known an earlier hash, which may save a call
+  /// @param known the hash of an earlier fingerprint. If it shows that authentication is still on,
+  ///   etcd need not be asked about that
   public static State read(Etcd etcd, long known) {
     return etcd.atCurrentMember(member -> {
       var revision = Etcd.metric(member, REVISION);

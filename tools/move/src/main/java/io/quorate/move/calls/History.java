@@ -50,7 +50,8 @@ public record History(Position from, List<KeyChange> changes, Position to) {
       return to;
     }
 
-    /// Adds a change, unless its position has already been passed.
+    /// Adds a key change to the current batch. It is ignored if the history is already complete up
+    /// to the change's position.
     public void add(KeyChange change) {
       var position = Position.of(change.version());
       if (!position.isAfter(to)) {
@@ -65,7 +66,7 @@ public record History(Position from, List<KeyChange> changes, Position to) {
       to = position;
     }
 
-    /// Declares that no change up to this position is missing.
+    /// Records that all key changes up to the given position in etcd's history have been added.
     public void reach(Position position) {
       to = position.isAfter(to) ? position : to;
     }

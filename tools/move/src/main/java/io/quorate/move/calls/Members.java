@@ -74,7 +74,8 @@ public final class Members implements AutoCloseable {
     return connections;
   }
 
-  /// The last time at which no member answered.
+  /// The last time, on the monotonic clock, at which a call failed because no member of this side
+  /// answered.
   long lastOutage() {
     return lastOutage;
   }

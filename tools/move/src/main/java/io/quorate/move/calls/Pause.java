@@ -55,8 +55,9 @@ public record Pause(Etcd etcd, long id) {
         .toList();
   }
 
-  /// Raises the alarm, and returns the frozen state. The leases are read at the member that has
-  /// applied the alarm, because a member lists its leases without catching up with the others.
+  /// Pauses etcd's writes by raising the alarm, and returns the revision and the leases that etcd
+  /// then has. The leases are read at the member that has applied the alarm, because a member lists
+  /// its leases without catching up with the others.
   public Frozen begin() {
     return etcd.atCurrentMember(member -> {
       var _ = change(member, AlarmRequest.AlarmAction.ACTIVATE);

@@ -25,8 +25,8 @@ public final class Feeder implements AutoCloseable {
   private final Clock clock;
   private final Tail tail;
 
-  /// The revision that the group has to reach, and the time since which the group has waited for
-  /// that revision without getting a change.
+  /// The revision of etcd that the group has to reach. The next field holds the time since which
+  /// the group has waited for it without receiving a change.
   private long awaited;
 
   private long awaitedSince;

@@ -33,7 +33,8 @@ public final class Follow {
   /// longer than usual, because listing them adds entries to etcd's Raft log.
   private static final Duration LISTING_INTERVAL = Duration.ofMinutes(1);
 
-  /// The pause after a failure, and between two polls while a cut-over runs.
+  /// The pause before the next attempt after a failure. It is also the pause between two polls of
+  /// the move's state while a cut-over runs.
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Migration migration;
@@ -45,7 +46,8 @@ public final class Follow {
   private boolean hasCopiedUsers;
   private Duration lookInterval = LOOK_INTERVAL;
 
-  /// The result of [Etcd#interruptions] when the copy was last known to be equal to etcd.
+  /// How many possible restores [Etcd#interruptions] had counted when the copy was last known to be
+  /// equal to etcd.
   private int verified = -1;
 
   public Follow(Migration migration) {
@@ -243,7 +245,8 @@ public final class Follow {
           new Following.Source(was.cluster(), etcd.members().urls(), was.addresses(), was.users()));
     }
     if (!target.isDefault()) {
-      // the owner is read again, because the group may have got or lost one
+      // the group's owner is read again, because the group may have got or lost an owner since the
+      // last check
       var _ = target.readTenant();
     }
     if (target.getsUsers()) {
@@ -264,7 +267,8 @@ public final class Follow {
       log.say("The users or roles of etcd have changed. The next snapshot will copy them.");
       return;
     }
-    // Clears the stored hash during the copy, so that no cut-over relies on half-copied users.
+    // The stored hash of etcd's users is cleared while they are copied, so that no cut-over relies
+    // on half-copied users.
     target.change(Phase.FOLLOWING, source.withUsers(0));
     try (var snapshot = downloads.next()) {
       copyUsers(snapshot.read("checking", _ -> {}).users());

@@ -31,7 +31,7 @@ final class KeyScan {
     return hasMore;
   }
 
-  /// The lowest key that the next page may have.
+  /// The start key of the range from which the next page is read.
   ByteString start() {
     return request.getKey();
   }

@@ -51,8 +51,8 @@ final class SnapshotCopy {
   /// The first revision for which the group does not have all changes.
   private final long gap;
 
-  /// The changes that the group already has in the revision [#gap]. They are tracked only if the
-  /// snapshot is compacted up to that revision.
+  /// The changes of the first incomplete revision, [#gap], that the group already has. They are
+  /// tracked only if the snapshot is compacted up to that revision.
   private final Set<Done> doneInGap = new LinkedHashSet<>();
 
   private int nextSub;
@@ -144,9 +144,10 @@ final class SnapshotCopy {
     return revision << Integer.SIZE | checksum.getValue();
   }
 
-  /// The keys of the group whose versions the snapshot lacks.
+  /// Returns the group's keys whose current version, identified by key and mod revision, is not in
+  /// the snapshot.
   ///
-  /// @param kept the sorted hashes of the snapshot's versions
+  /// @param kept the sorted hashes of the key versions in the snapshot
   private List<Bytes> superseded(long[] kept) {
     var keys = new ArrayList<Bytes>();
     for (var scan = new KeyScan(target::range, true); scan.hasMore(); ) {

@@ -50,7 +50,7 @@ final class Tail implements AutoCloseable {
     this.spool = migration.scratch().newSpool(watcher);
   }
 
-  /// The newest revision that has arrived.
+  /// The newest revision that has arrived from etcd's watch.
   long newest() {
     return watcher.newest;
   }
@@ -104,7 +104,7 @@ final class Tail implements AutoCloseable {
     private final History.Cutter cutter;
     private @Nullable Watch watch;
 
-    /// The position of the last event of the present watch.
+    /// The revision and sub-revision of the last event that the current watch has delivered.
     private Position last = Position.START;
 
     /// Whether a watch response was too large. Only then does a watch ask for fragments, because

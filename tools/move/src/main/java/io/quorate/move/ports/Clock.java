@@ -12,7 +12,7 @@ public interface Clock {
 
   void sleep(Duration time);
 
-  /// An unpredictable number.
+  /// Returns an unpredictable random number.
   long random();
 
   /// Whether the given time has passed since `start`.

@@ -38,7 +38,7 @@ public interface Link extends AutoCloseable {
   <Q, A> Responses<A> open(
       MethodDescriptor<Q, A> method, @Nullable Q request, Map<String, String> headers);
 
-  /// Sends an HTTP `GET`.
+  /// Sends an HTTP `GET` for a path to the server, and returns its answer.
   Page get(String path, Duration timeout);
 
   @Override

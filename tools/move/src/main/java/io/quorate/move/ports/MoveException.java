@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Thrown if a step of a move has failed. The message is meant for the operator.
 public final class MoveException extends RuntimeException {
-  /// What can be done about a failure.
+  /// Classifies a failure by its remedy: other options, the action of a person, or a retry.
   public enum Kind {
     /// The options of the command are wrong.
     USAGE,

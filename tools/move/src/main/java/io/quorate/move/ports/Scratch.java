@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Disk space for the data that the group has not taken yet. Nothing in it outlasts the command.
+/// Temporary disk space for etcd's snapshot and changes, until they have been copied into the
+/// group. Nothing in it outlasts the command.
 public interface Scratch {
   /// A queue whose producer runs in the background.
   interface Spool extends AutoCloseable {
@@ -26,12 +27,12 @@ public interface Scratch {
 
   /// A snapshot in etcd's format.
   interface Snapshot extends AutoCloseable {
-    /// All of a snapshot except its keys and leases.
+    /// What a snapshot contains besides its keys and leases: its revisions, users and roles.
     record Content(Meta.Revisions revisions, StoreImport.Users users) {}
 
     void append(ByteString piece);
 
-    /// Fails unless the snapshot is complete and has the right checksum.
+    /// Fails unless the appended pieces form a complete snapshot with the right checksum.
     void verify();
 
     /// Passes all changes in the snapshot to a consumer, in the order of their revisions.

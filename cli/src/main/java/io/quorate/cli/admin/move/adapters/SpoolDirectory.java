@@ -39,7 +39,7 @@ public record SpoolDirectory(Path path, ProgressLog log) implements Scratch {
     }
   }
 
-  /// Opens a file that only this process can reach.
+  /// Creates and opens a temporary file in the spool directory that only this process can reach.
   FileChannel newFile() throws IOException {
     return FileChannel.open(
         Files.createTempFile(path, "quorate-move", null),

@@ -264,8 +264,8 @@ public final class CacheProtocol<V> {
     return release(task, hold).then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
   }
 
-  /// Ends a change of the source. The key is evicted again, because the [ChangeHold] may have been
-  /// lost.
+  /// Ends a change of the source data behind a cache key. The key is evicted again, because the
+  /// [ChangeHold] may have been lost.
   public Promise<Done> endChange(Task task, @Nullable String key, Optional<ChangeHold> hold) {
     var eviction = evictOrClear(task, key);
     return hold.map(held -> release(task, held).then(wasHeld -> eviction)).orElse(eviction);

@@ -114,7 +114,9 @@ final class Invalidator<V> {
     });
   }
 
-  /// Discards the copy and the open reads of a key, if they are older than a revision.
+  /// Discards the local copy of a key if it is older than `revision`. Reads of the key that are
+  /// still in flight will not be kept as local copies either, if their answers are older than that
+  /// revision.
   void invalidate(String key, long revision) {
     copies.removeBefore(key, revision);
     for (var read : openReads.getOrDefault(key, List.of())) {

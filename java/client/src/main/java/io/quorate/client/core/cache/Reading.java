@@ -20,7 +20,7 @@ public final class Reading<V> {
   private final boolean isChanging;
   private volatile @Nullable V value;
 
-  /// The oldest open change of the key; null if there is none.
+  /// The oldest unfinished change of the source data behind this key; null if there is none.
   @Nullable OpenChange oldestChange;
 
   /// Whether this copy has had a hit since [LocalCopies] last checked. The field is not
@@ -45,7 +45,8 @@ public final class Reading<V> {
     return isChanging;
   }
 
-  /// The oldest open change that keeps the key out of the cache.
+  /// The oldest unfinished change of the source data that keeps this key out of the cache, if there
+  /// is one.
   public Optional<OpenChange> oldestChange() {
     return Optional.ofNullable(oldestChange);
   }

@@ -27,7 +27,7 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
 
   private static final long CLOSE_CHECK = 5 * Loop.MILLISECOND;
 
-  /// How a copy runs.
+  /// The settings of one copy of a state machine.
   ///
   /// @param protocol the protocol of the group, if the copy creates it; empty for the protocol of
   ///   `default`
@@ -177,7 +177,8 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
     reads.onProgress();
   }
 
-  /// Completes when the machine has applied all commands from before the copy began.
+  /// Completes when the machine has caught up: it has applied all commands that were in the log
+  /// before this copy started.
   public Promise<Done> ready() {
     return ready;
   }

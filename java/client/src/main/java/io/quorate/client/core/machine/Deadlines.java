@@ -21,7 +21,8 @@ final class Deadlines {
   private final Task life;
   private final long timeout;
 
-  /// The calls, oldest first. Finished ones are removed when they reach the front.
+  /// The [Pending] calls whose deadlines are watched, oldest first. Finished ones are removed when
+  /// they reach the front.
   private final Deque<Pending> calls = new ArrayDeque<>();
 
   private boolean isTimerSet;

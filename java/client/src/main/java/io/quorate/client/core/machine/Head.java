@@ -91,7 +91,8 @@ record Head(long keep, String type, Place place, Content content) {
 
   /// Reads the [Head] of an existing machine, and fails if that machine has been deleted.
   ///
-  /// @param created as in [Stored]
+  /// @param created the create revision of the head's key, which distinguishes the machine from a
+  ///   later one in the same group
   static Promise<Stored> read(Task task, long created) {
     return find(task)
         .then(found ->

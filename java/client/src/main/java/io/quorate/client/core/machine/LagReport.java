@@ -27,8 +27,8 @@ final class LagReport {
 
   private boolean isStored = true;
 
-  /// The place up to which the copy had received the log at the last check, and the number of
-  /// bundles that the log had then.
+  /// The [Place] in the log that the copy had received at the last lag check, and the number of
+  /// bundles in the log at that check.
   private Place got;
 
   private long length;

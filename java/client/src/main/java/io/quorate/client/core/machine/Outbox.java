@@ -62,7 +62,7 @@ final class Outbox<A extends @Nullable Object> {
     }
   }
 
-  /// The bundle that is under way.
+  /// A [Bundle] of commands that has been sent to the log, and that the copy has not applied yet.
   private final class Flight {
     final List<Waiting> commands = new ArrayList<>();
 

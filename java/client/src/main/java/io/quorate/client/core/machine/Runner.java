@@ -98,7 +98,7 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
 
   /// Applies the commands of a [Bundle] to the machine.
   ///
-  /// @param after the place after the bundle
+  /// @param after the position in the log directly after the bundle
   /// @param replies one for each command, or none
   Promise<Done> apply(Bundle bundle, Place after, List<Reply<A>> replies) {
     return run(
@@ -179,7 +179,8 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
-  /// Saves the machine after all bundles that were passed to [#apply].
+  /// Saves a snapshot of the machine to a temporary file, once it has applied all bundles that were
+  /// passed to [#apply] before this call.
   Promise<CopyThread.TemporaryFile> save() {
     return run(() -> "save its state after command " + position, this::saveNow, false);
   }

@@ -5,7 +5,7 @@ import io.quorate.api.mvcc.KeyValue;
 import io.quorate.client.MachineType;
 import io.quorate.client.core.CallError;
 
-/// The reasons why a copy stops, or does not begin.
+/// Creates the errors that explain why a copy of a state machine stops, or fails to start.
 final class Stops {
   private static final String RESTORE = "Restore a backup, or delete the group to begin again";
 

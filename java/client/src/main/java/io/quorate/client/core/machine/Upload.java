@@ -31,7 +31,7 @@ final class Upload {
   /// Prepares the upload of one snapshot.
   ///
   /// @param base any stored [Head] of the machine, which need not be the latest
-  /// @param place the place after the last bundle that the runner has received
+  /// @param place the position in the log after the last bundle that the [Runner] has received
   Upload(
       Task task,
       Runner<?, ?, ?> runner,

@@ -5,7 +5,8 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import java.util.Optional;
 
-/// A lock, election or semaphore.
+/// Something that a client can wait for and then hold: a lock, the leadership in an election, or a
+/// permit of a semaphore.
 public interface Acquirable {
 
   /// The value and the lease of a key that a client puts to acquire a lock, a permit or a

@@ -53,7 +53,8 @@ public final class BufferedTransaction {
     /// The number of the group from which the reads came; 0 for the group `default`.
     int number;
 
-    /// The group's history at the first read.
+    /// The group's `History` at the first read. If the group's data have been replaced since then,
+    /// the commit reports a conflict.
     @Nullable History history;
 
     GroupPart encode(String group) {

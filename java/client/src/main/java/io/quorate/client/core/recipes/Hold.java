@@ -70,7 +70,7 @@ public final class Hold {
     return own.key();
   }
 
-  /// The fencing token.
+  /// Returns the fencing token, which is the create revision of the holder's key.
   public long token() {
     return own.created();
   }

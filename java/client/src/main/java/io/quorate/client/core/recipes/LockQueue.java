@@ -10,7 +10,7 @@ import java.util.Optional;
 ///
 /// @param isShared whether an attempt waits only for exclusive ones
 public record LockQueue(String directory, boolean isShared) implements Acquirable {
-  /// The directory of all locks.
+  /// The common prefix of the keys of all locks.
   public static final String LOCKS = "quorate/lock/";
 
   private static final String ELECTIONS = "quorate/election/";

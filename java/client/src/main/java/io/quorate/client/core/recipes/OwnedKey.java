@@ -26,12 +26,13 @@ final class OwnedKey implements TrustedLease.User {
   private final TrustedLease lease;
   private final ByteString key;
 
-  /// The number in the key's generated name; 0 if the program has named the key.
+  /// The number that the lease has allocated for this key's generated name; 0 if the program has
+  /// named the key.
   private final int number;
 
   private TrustedLease.User owner = () -> {};
 
-  /// The create revision; 0 if it is not known.
+  /// The key's create revision; 0 if it is not known.
   private long created;
 
   /// Whether a request that creates the key may still be on its way.
@@ -140,7 +141,8 @@ final class OwnedKey implements TrustedLease.User {
     return result;
   }
 
-  /// Changes the value. A request that arrives late does not create the key again.
+  /// Changes the key's value, if the key is still on its lease. So a request that arrives late does
+  /// not create the key again.
   ///
   /// @return whether the key exists
   Promise<Boolean> update(Task task, ByteString value) {

@@ -17,7 +17,8 @@ interface QueueSteps {
 
   /// Adds the key at the end of the queue, unless an earlier call did.
   ///
-  /// @param until the time up to which it may wait for the first place
+  /// @param until the time up to which this call may wait for the key to become the first in the
+  ///   queue
   Promise<Place> enter(ByteString value, long until);
 
   /// Waits until the key's position in the queue may have changed, or until the given time.

@@ -102,7 +102,7 @@ public final class RegisteredKey implements TrustedLease.User {
     return own.create(task, own.putIfAbsent(value)).map(response -> Done.DONE);
   }
 
-  /// Changes the value.
+  /// Changes the value of the registered key.
   ///
   /// @return false if the key is missing at the moment
   public Promise<Boolean> update(Task task, ByteString next) {
