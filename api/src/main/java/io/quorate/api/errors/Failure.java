@@ -159,7 +159,8 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       "quorate: the cluster has %s groups: delete one that is not needed"
           .formatted(WriteLimits.MAX_GROUPS)),
-  /// The transaction conflicts with a change or lock of another client, and will never take effect.
+  /// The transaction will never take effect. Usually it conflicts with a change or lock of another
+  /// client, but one of its groups may also have been restored or created again.
   TRANSACTION_CONFLICT(
       Code.ABORTED,
       "quorate: another client has changed or locked a key that the transaction has read or will"

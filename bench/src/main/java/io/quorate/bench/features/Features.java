@@ -40,7 +40,7 @@ public final class Features {
   /// Measures the interfaces of etcd's API, and closes the clusters.
   ///
   /// @param commands the command-line tool of each cluster
-  /// @param keys the larger number of keys with small values
+  /// @param keys the number of keys in the largest data set with small values
   public void measureKeys(Contender ours, Contender peer, List<String> commands, int keys)
       throws Exception {
     try (var one = new KeySide(ours, commands.getFirst());

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// The results of [GrowthCommand].
+/// The results of `GrowthCommand`.
 public final class GrowthTable {
   public enum Series {
     AT_A_REPLICA("calls at a replica"),

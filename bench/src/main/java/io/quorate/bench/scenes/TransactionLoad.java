@@ -17,10 +17,10 @@ public final class TransactionLoad {
   private static final List<String> GROUPS = List.of("paxos", "raft", "zab");
   private static final int THREADS = 16;
 
-  /// The number of keys for the rows in which conflicts are rare. The next constant is for the rows
-  /// in which they are frequent.
+  /// The number of keys for the rows in which conflicts are rare.
   private static final int MANY_KEYS = 10_000;
 
+  /// The number of keys for the rows in which conflicts are frequent.
   private static final int FEW_KEYS = 8;
 
   private final Contender contender;

@@ -24,7 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Mutual TLS for clients and peers, and a user who may use the keys of [ManyKeys]. Quorate and
+/// Mutual TLS for clients and peers, and a user who may use the keys of `ManyKeys`. Quorate and
 /// etcd get the same flags and calls.
 public final class Security {
   private static final String ROOT = "root";

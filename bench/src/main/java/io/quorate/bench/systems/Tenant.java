@@ -59,9 +59,10 @@ import java.util.function.Consumer;
 /// An application with a connection of its own. In Quorate it owns a group, and in a shared etcd a
 /// prefix. It uses the keys below its name in both.
 public final class Tenant implements AutoCloseable {
-  /// The number of objects that [#fill] puts. The next constant is the value that each of them has.
+  /// The number of objects that [#fill] puts.
   public static final int OBJECTS = 1_000;
 
+  /// The value of each object that [#fill] puts.
   public static final ByteString OBJECT = random(3_000);
 
   private static final String ROOT = "root";

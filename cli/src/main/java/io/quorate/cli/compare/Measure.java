@@ -2,7 +2,8 @@ package io.quorate.cli.compare;
 
 /// A quantity measured for each protocol, with its title, unit and purpose.
 public enum Measure {
-  // These quantities are measured in the simulator, without any fault.
+  // The following constants are the quantities that are measured in the simulator, without any
+  // fault.
   DELAYS_AT_LEADER(
       Part.WRITES,
       "time of a write at the leader",
@@ -81,7 +82,8 @@ public enum Measure {
       "one-way delays",
       Better.LESS,
       "Nodes far apart, reads that may be old"),
-  // These quantities are measured in the simulator, after the loss of the leader.
+  // The following constants are the quantities that are measured in the simulator, after the loss
+  // of the leader.
   TAKEOVER_PROCESS(
       Part.TAKEOVER,
       "time without writes when the leader's process ends",
@@ -112,8 +114,8 @@ public enum Measure {
       "one-way delays",
       Better.LESS,
       "Nodes far apart, leaders that change often"),
-  // These quantities are measured in the simulator, with the round-trip times from the command
-  // line.
+  // The following constants are the quantities that are measured in the simulator, with the
+  // round-trip times from the command line.
   REGION_TAKEOVER_PROCESS(
       Part.REGIONS,
       "time without writes when the leader's process ends",
@@ -126,7 +128,7 @@ public enum Measure {
       "ms",
       Better.LESS,
       "Hosts and links that fail silently, in your regions"),
-  // These quantities are measured on a real cluster.
+  // The following constants are the quantities that are measured on a real cluster.
   PUTS_ALONE(
       Part.REAL, "puts/s, one client", "puts/s", Better.MORE, "One client that waits for each put"),
   PUT_P50_ALONE(Part.REAL, "put p50, one client", "ms", Better.LESS, "Low latency of single puts"),
@@ -153,7 +155,8 @@ public enum Measure {
       "ms",
       Better.LESS,
       "Leaders that are killed, on this machine"),
-  // These quantities describe the complexity of each protocol's code.
+  // The following constants are the quantities that describe the complexity of each protocol's
+  // code.
   MESSAGE_KINDS(Part.CODE, "kinds of messages", "kinds", Better.LESS, "Few message types to learn"),
   PROMISES(
       Part.CODE,

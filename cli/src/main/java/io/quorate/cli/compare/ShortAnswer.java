@@ -163,9 +163,10 @@ public record ShortAnswer(
             Double.POSITIVE_INFINITY));
   }
 
-  /// Returns a strength of the protocol if, in some network partition, its writes pause for less
-  /// time than those of all other protocols. It names the partition in which the protocol saves the
-  /// most time.
+  /// Returns a strength of the protocol if, in some network partition, its writes pause for clearly
+  /// less time, by more than [#NOTABLE_PAUSE_MILLIS], than those of the other protocols. Only
+  /// protocols that always recover in time are compared. It names the partition in which the
+  /// protocol saves the most time.
   private static Optional<Reason> shortestPauses(Figures figures, String protocol) {
     Reason found = null;
     double most = NOTABLE_PAUSE_MILLIS;

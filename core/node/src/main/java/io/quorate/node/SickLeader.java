@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses new leaders for the groups that this node leads while it is [sick][SickNodes], that is,
-/// too slow or too badly connected to lead.
+/// Chooses new leaders for the groups that this node leads while it is sick (see `SickNodes`), that
+/// is, too slow or too badly connected to lead.
 ///
 /// A group goes only to a voter that serves it clearly better, and never leaves its leader zone.
 /// Unlike other planned moves, this one does not wait until the links are stable, because a lossy
@@ -49,7 +49,7 @@ final class SickLeader {
   }
 
   /// Returns the leadership transfer that a group should make now, if any. If something forbids it,
-  /// the obstacle is recorded in the group's [Setbacks].
+  /// the obstacle is recorded in the group's `Setbacks`.
   ///
   /// @param canLead whether a voter is able to take over, and reaches no fewer voters than this
   ///   node

@@ -19,7 +19,7 @@ record HangDetector(
   private static final int PREPARATION_TIMEOUTS = 10;
 
   /// Returns how long the running journal flush or the present wait for storage has lasted, or 0 if
-  /// there is neither.
+  /// there is neither. The extra time that the preparation of a command is allowed does not count.
   long delayNanos(long now) {
     long deadline = deadline();
     return deadline == Long.MAX_VALUE ? 0 : Math.max(0, now - (deadline - timeoutNanos));

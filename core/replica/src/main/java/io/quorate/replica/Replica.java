@@ -262,8 +262,8 @@ public final class Replica<R> {
   // The methods below let a replica with a full disk stop following the log.
 
   /// Stops following the group's log, or follows it again. A replica that does not follow acts as
-  /// if it were cut off, so its log does not grow. It [catches up][CatchUp] only if the group's
-  /// state has become clearly smaller than its own.
+  /// if it were cut off, so its log does not grow. It catches up only if the group's state has
+  /// become clearly smaller than its own.
   public void follow(boolean isFollowingNow) {
     if (parts.isFollowing != isFollowingNow) {
       parts.isFollowing = isFollowingNow;

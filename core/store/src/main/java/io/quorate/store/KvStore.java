@@ -82,7 +82,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
 
   /// Opens the store in a directory, or creates an empty one.
   ///
-  /// @throws EngineException if it cannot be read
+  /// @throws io.quorate.store.storage.engine.EngineException if the store cannot be read
   public static KvStore open(StorePorts ports, StoreLimits limits, String directory) {
     return open(ports, limits, DiskRoom.UNLIMITED, directory);
   }

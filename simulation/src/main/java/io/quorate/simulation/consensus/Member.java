@@ -9,10 +9,10 @@ public final class Member<F extends Fold<F>> {
   /// The true time of the member's latest step.
   long time;
 
-  /// The state that follows from all of the member's records. The next field holds the state that
-  /// follows from the durable records alone.
+  /// The state that follows from all of the member's records.
   F memory;
 
+  /// The state that follows from the member's durable records alone.
   final F durable;
 
   /// The highest index that the member has reported as decided.

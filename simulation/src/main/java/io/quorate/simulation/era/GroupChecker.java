@@ -82,7 +82,8 @@ final class GroupChecker implements Checker {
   }
 
   /// The interval of log indexes at which the states of the replicas are compared. Hashing reads
-  /// the whole state, so all nodes hash only at multiples of this number.
+  /// the whole state, so the nodes hash only at multiples of this number, and at the base of an
+  /// era.
   private static final int COMPARE_EVERY = 16;
 
   private final int number;

@@ -26,10 +26,10 @@ public final class LockHistory {
     /// The fencing token of this attempt, or 0 if it is not known.
     private long token;
 
-    /// The last revision at which the key was seen to exist. The next field has the last revision
-    /// at which an operation guarded by the key took effect.
+    /// The last revision at which the key was seen to exist.
     private long existedAt;
 
+    /// The last revision at which an operation guarded by the key took effect.
     private long guardedAt;
 
     /// The first revision at which the key was missing after its creation.

@@ -59,10 +59,10 @@ public final class RegisterSearch {
   private final int steps;
   private final BitSet done = new BitSet();
 
-  /// The operations that certainly took effect, sorted by the time of their call. The next field
-  /// has them sorted by their end.
+  /// The operations that certainly took effect, sorted by the time of their call.
   private final List<Integer> byCall = new ArrayList<>();
 
+  /// The operations that certainly took effect, sorted by the time of their end.
   private final List<Integer> byEnd;
 
   /// The operations of unknown outcome, sorted by call.

@@ -10,10 +10,10 @@ final class RevisionTimes {
   /// The revision of an empty store.
   static final long EMPTY = 1;
 
-  /// The end times of the answered calls, in ascending order. The next field has the highest
-  /// revision that was received up to each of them.
+  /// The end times of the answered calls, in ascending order.
   private final long[] ends;
 
+  /// For each end time in [#ends], the highest revision that any call had received by then.
   private final long[] greatestSoFar;
 
   RevisionTimes(List<Call> calls) {

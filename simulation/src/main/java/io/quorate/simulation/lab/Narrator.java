@@ -44,11 +44,12 @@ final class Narrator {
   private final List<String> causes = new ArrayList<>();
   private final Set<String> changes = new LinkedHashSet<>();
 
-  /// The senders of the messages received in this step, by message name. The next field holds the
-  /// receivers of the messages sent, by the phrase that describes the sending.
+  /// The senders of the messages received in this step, by message name.
   private final Map<String, List<String>> received = new LinkedHashMap<>();
 
+  /// The receivers of the messages sent in this step, by the phrase that describes the sending.
   private final Map<String, List<String>> sent = new LinkedHashMap<>();
+
   private boolean hasOwnMessage;
 
   /// Collects the clauses that describe one step.

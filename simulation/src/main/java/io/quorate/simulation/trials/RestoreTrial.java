@@ -41,10 +41,10 @@ public final class RestoreTrial {
   private final FencedClient client;
   private SimulatedCluster cluster;
 
-  /// The number of clusters that the trial has run before the present one. The next field is the
-  /// time for which they have run.
+  /// The number of clusters that the trial has run before the present one.
   private int generation;
 
+  /// The time for which the trial's earlier clusters have run.
   private long elapsed;
 
   private RestoreTrial(Draw draw, Protocol protocol, String group) {

@@ -213,7 +213,7 @@ public final class AdminCalls {
 
   /// Runs the world until a call has ended.
   ///
-  /// @throws ViolationException if the call fails
+  /// @throws io.quorate.simulation.checks.ViolationException if the call fails
   public <T> T await(AdminCall<T> call) {
     world.runUntil(call::isOver, MILLISECOND, TIMEOUT);
     return call.response();

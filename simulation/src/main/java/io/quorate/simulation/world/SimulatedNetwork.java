@@ -179,10 +179,10 @@ public final class SimulatedNetwork {
   /// The upper limit on the round-trip times that the nodes measure.
   private long measuredAtMost = Long.MAX_VALUE;
 
-  /// Whether the nodes can measure the lag of their links. The next field says whether they can
-  /// detect that sent data remain unacknowledged.
+  /// Whether the nodes can measure the lag of their links.
   private boolean showsLags = true;
 
+  /// Whether the nodes can detect that sent data remain unacknowledged.
   private boolean showsSilence = true;
 
   /// The number of times that the network has been healed.

@@ -38,10 +38,10 @@ final class TreeSocket {
   private final @Nullable Node<Outcome> node;
   private final NodeEnd end = new NodeEnd();
 
-  /// The earliest time at which the next request may arrive at the node. The next field is the same
-  /// for responses at the client.
+  /// The earliest time at which the next request may arrive at the node.
   private long nextRequest;
 
+  /// The earliest time at which the next response may arrive at the client.
   private long nextResponse;
 
   TreeSocket(World world, SimulatedHost host, Caller caller, Draw draw, Receiver receiver) {

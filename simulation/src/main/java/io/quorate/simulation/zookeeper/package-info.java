@@ -6,7 +6,7 @@
 ///
 /// | id | check | class |
 /// | --- | --- | --- |
-/// | ZK1 | Writes take effect once at most, in order, and not after a reconnect, unless they have followed an abandoned one. | [TreeHistory] |
+/// | ZK1 | Writes take effect once at most, in order, and not after a reconnect, unless they were sent on a connection that the client abandoned while it reconnected. | [TreeHistory] |
 /// | ZK2 | A reply equals the model's at its zxid. Zxids never fall, and `sync` is current. | [TreeClient] |
 /// | ZK3 | Events keep their order, precede the data, and are never lost. | [ExpectedEvents] |
 /// | ZK4 | No session expires while its client is connected, and no ephemeral outlives it. | [TreeHistory], [TreeWorkload] |

@@ -138,7 +138,7 @@ public sealed interface GroupMessage {
   /// them. Sent in the group `default`.
   sealed interface OfLinks extends OfNode {}
 
-  /// Measures the [backlog][Backlogs] of the links, and tests a host that may be silent.
+  /// Measures the backlog of the links (see `Backlogs`), and tests a host that may be silent.
   ///
   /// @param sentAt by the sender's clock
   /// @param isReceiving whether the probe's sender is currently receiving data from the node that

@@ -65,7 +65,8 @@ final class WaitingCommands<R> {
     bytes += command.command.length();
   }
 
-  /// Adds a command at the front of the queue, because it has already waited elsewhere.
+  /// Adds a command ahead of the others that are not in the backlog, because it has already waited
+  /// elsewhere.
   void addFirst(Waiting<R> command) {
     fresh.addFirst(command);
     bytes += command.command.length();

@@ -14,7 +14,7 @@ import java.util.function.IntFunction;
 /// @param firstEra the settings with which a new cluster begins
 /// @param protocols finds a protocol by the number of a group and by its name
 /// @param version the software version, which is only shown to people
-/// @param snapshotBytes see [ReplicaSettings]
+/// @param snapshotBytes see `ReplicaSettings`
 /// @param catchUpBytesPerSecond the limit for the images that the node receives
 public record NodeSettings(
     long self,

@@ -8,8 +8,8 @@ public interface Proximity {
   /// other voter is up and has a much shorter round trip.
   boolean isAmongNearest(long node, Era era);
 
-  /// Whether the voter on a node would save time by [counting][OriginCounting] the acknowledgements
-  /// of its writes, while this node leads. It is false until all nodes understand the messages that
-  /// such counting needs.
+  /// Whether the voter on a node would save time by counting the acknowledgements of its writes,
+  /// while this node leads. It is false until all nodes understand the messages that such counting
+  /// needs.
   boolean shouldCountItself(long node, Era era);
 }

@@ -174,8 +174,8 @@ final class LoginService {
 
   /// Runs `then` when the reachable nodes have caught up with `default`, and so have applied a
   /// logout. It calls `AuthStatus` at each of them, because a node catches up before it answers
-  /// that method. A logout does not count as a change of the policy, because any user could then
-  /// hold up all calls by logging out.
+  /// that method. A logout is not treated as a change of the access policy, because calls wait
+  /// until such a change has spread, and any user could then delay all calls by logging out.
   private void awaitOtherNodes(Runnable then) {
     var node = served.node();
     var others =

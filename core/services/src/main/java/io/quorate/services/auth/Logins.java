@@ -107,9 +107,8 @@ final class Logins {
 
   private @Nullable Login ofClaims(AuthPorts.@Nullable Claims claims) {
     var user = claims == null ? null : policy().user(claims.user());
-    // A token carries the revision that clients see, which is the policy's version plus one. The
-    // comparison with `<=` therefore refuses the tokens from before the last change of the
-    // password.
+    // A token from before the user's last change of password is refused. The comparison is `<=`
+    // because the revision in a token is the policy's version plus one.
     if (claims == null || user == null || claims.revision() <= user.passwordVersion()) {
       return null;
     }

@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The open streams of a group. This class ends them when this replica cannot serve them, so that
-/// their clients continue at another node. All streams end when the replica is not [fit][Fitness].
-/// The streams of clients that require a leader end earlier (`hasleader`; etcd-19, 20).
+/// their clients continue at another node. Streams end when the replica is not [fit][Fitness], but
+/// those from [#openLocal] end only if the replica is gone or corrupt, or its disk hangs. The
+/// streams of clients that require a leader end earlier (`hasleader`; etcd-19, 20).
 public final class LeaderlessStreams {
   /// The number of consecutive checks, an election timeout apart, that must find no leader before
   /// the streams that require a leader are ended.

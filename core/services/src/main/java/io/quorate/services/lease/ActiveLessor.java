@@ -55,9 +55,10 @@ final class ActiveLessor {
     /// A sequence number that orders leases with equal deadlines by age.
     final long order;
 
-    /// The time at which the lease expires. The next field is the time at which it is next checked.
+    /// The time at which the lease expires.
     long deadline;
 
+    /// The time at which the lease is next checked for expiry.
     long due;
 
     /// The number of renewals of this lease that wait for a read barrier.

@@ -30,7 +30,7 @@ public final class RecoveryService {
               .unary(RecoveryService::recover));
 
   /// The largest amount by which a recovery may be asked to raise (bump) the revision. A few bumps
-  /// of this size cannot take a store to [LoadPart#MAX_REVISION].
+  /// of this size cannot take a store to `LoadPart.MAX_REVISION`.
   public static final long MAX_BUMP = 1_000_000_000_000_000L;
 
   private final ServedGroup served;

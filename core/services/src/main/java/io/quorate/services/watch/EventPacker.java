@@ -10,8 +10,8 @@ final class EventPacker {
   /// Estimated heap use of a list's reference to a chunk.
   private static final int REFERENCE_BYTES = 32;
 
-  /// Events with and without previous values have their own chunks, so that the events of one list
-  /// are consecutive in a chunk.
+  /// The watch events without previous values. They are packed apart from the events with previous
+  /// values, so that the events for one watcher are consecutive in an [EventChunk].
   private final Column alone = new Column();
 
   private final Column withPrevious = new Column();

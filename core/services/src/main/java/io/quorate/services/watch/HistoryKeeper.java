@@ -90,8 +90,9 @@ final class HistoryKeeper {
     }
   }
 
-  /// Releases a held history, and forgets the watchers that needed it, because later history is of
-  /// no use to them.
+  /// Releases history that was kept beyond a compaction, and stops tracking the watchers that
+  /// needed it. Those watchers now have a gap in their events, so keeping newer history would not
+  /// help them.
   private void giveUp(HeldHistory history) {
     history.release();
     holds.removeIf(hold -> hold.history.equals(history));

@@ -44,7 +44,8 @@ public final class ReplayTurns {
     /// were not ready.
     private @Nullable Runnable eviction;
 
-    /// Queues a group for this turn, which the group must hold to run a replay.
+    /// Queues a group that wants to replay watch events, because the groups take turns at running
+    /// their replays.
     ///
     /// @param start runs when it is the caller's turn, perhaps at once
     void take(Runnable start) {

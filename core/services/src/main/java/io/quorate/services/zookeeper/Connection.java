@@ -50,10 +50,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// the reply is copied while it grows.
   private static final int REPLY_PART = 4;
 
-  /// How long a write waits if requests have arrived before the reply to a reconnect was sent. The
-  /// client may have given up this connection, and have written through another one since, so the
-  /// old write must not follow. In that case the client's host answers the reply with a TCP reset,
-  /// and the wait lets that reset end the connection before the write begins.
+  /// The delay of the writes that a client sends right behind its reconnect request, without
+  /// waiting for the reply. The client may already have given up this connection and written
+  /// through a newer one, and these older writes must not be applied after that. The host of such a
+  /// client answers the reply with a TCP reset, and the delay lets that reset close the connection
+  /// before the writes begin.
   private static final long EARLY_WRITE_NANOS = 250_000_000;
 
   private static final int MAX_READS_BETWEEN = 128;

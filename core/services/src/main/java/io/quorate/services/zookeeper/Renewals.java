@@ -33,10 +33,10 @@ final class Renewals {
   private final Runnable onConfirmed;
   private final Consumer<RpcError> onFailed;
 
-  /// The time at which the last renewal began. The next field is the time at which the last
-  /// confirmed renewal began.
+  /// The time at which the last renewal began.
   private long began;
 
+  /// The time at which the last confirmed renewal began.
   private long confirmed;
 
   Renewals(

@@ -68,9 +68,11 @@ public final class ClientNetwork implements Transport {
   private final Set<Socket> sockets = new LinkedHashSet<>();
 
   /// For each host, by its id, the time until which requests to it are held back because its link
-  /// is silent. The next field holds the same for responses.
+  /// is silent.
   private final Map<Long, Long> requestsHeld = new TreeMap<>();
 
+  /// For each host, by its id, the time until which its responses are held back because its link is
+  /// silent.
   private final Map<Long, Long> responsesHeld = new TreeMap<>();
 
   /// The round-trip time from the client to each distant host, by the id of the host.

@@ -54,7 +54,7 @@ final class ClientTrial {
     this.intact = intact;
   }
 
-  /// Runs one of the two scenarios, chosen at random.
+  /// Runs one of the two scenarios. The choice is random if more than one host is intact.
   ///
   /// @param hasSpareNode whether the cluster has a quorum without any one follower
   void run(boolean hasSpareNode) {

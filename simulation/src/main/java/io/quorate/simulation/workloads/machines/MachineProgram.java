@@ -49,10 +49,10 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
   private boolean isGone;
   private int openCalls;
 
-  /// The id of the last command that was answered. The next field is the highest log position that
-  /// a caller has seen.
+  /// The id of the last command that was answered.
   private long lastAnswered;
 
+  /// The highest log position that a caller has seen.
   private long seen;
 
   /// Starts a program with a copy of the machine.

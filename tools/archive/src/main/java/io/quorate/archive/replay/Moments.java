@@ -200,8 +200,9 @@ public final class Moments {
         .formatted(id, catalog.problems().isEmpty() ? "" : " (%s)".formatted(problems()));
   }
 
-  /// Builds an error that suggests the last restorable moment before a point. That moment is the
-  /// end of the newest generation that does not reach the point.
+  /// Builds an error that tells the user up to which time the archive can still be restored. It
+  /// suggests the end of the newest [Generation] (a base backup with its log) that ends before the
+  /// log position `point`.
   ArchiveException before(LogPoint point, String why) {
     return all().reversed().stream()
         .filter(each -> each.last().point().isBefore(point))

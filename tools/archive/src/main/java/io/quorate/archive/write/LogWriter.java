@@ -117,7 +117,7 @@ final class LogWriter {
   }
 
   /// Seals the present file, and begins the next one. If the clock has stepped, it first writes [a
-  /// file without marks][Stretch.File#isStep], which records the step.
+  /// file without marks][io.quorate.archive.format.Stretch.File#isStep], which records the step.
   void roll(LogHead.Origin origin, long newestBase, long now, Positions positions)
       throws IOException {
     if (step != 0 && hasChain()) {

@@ -211,7 +211,7 @@ public final class EtcdInventory implements AutoCloseable {
     }
   }
 
-  /// Encodes the members as entries for [Following.Source#addresses], each with a URL, an id and a
+  /// Encodes the members as entries for `Following.Source.addresses`, each with a URL, an id and a
   /// name. A repeated cut-over needs these entries, because it cannot ask a stopped etcd for its
   /// members.
   public List<String> encode() {

@@ -25,10 +25,11 @@ public final class Feeder implements AutoCloseable {
   private final Clock clock;
   private final Tail tail;
 
-  /// The revision of etcd that the group has to reach. The next field holds the time since which
-  /// the group has waited for it without receiving a change.
+  /// The revision of etcd that the group has to reach.
   private long awaited;
 
+  /// The time since which the group has waited for the revision [#awaited] without receiving a
+  /// change.
   private long awaitedSince;
 
   /// Starts to watch etcd.

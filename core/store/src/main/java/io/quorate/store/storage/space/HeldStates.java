@@ -68,8 +68,8 @@ public final class HeldStates {
     return hold;
   }
 
-  /// Releases held states until the remaining ones are within the limits. Call this method about
-  /// once a second.
+  /// Releases old states of the store that are kept for clients, until the disk space of the
+  /// remaining ones is within the limits. Call this method about once a second.
   ///
   /// @param quotaBytes the group's quota; negative if there is none
   /// @param slackBytes the amount of dead space in value files that does not count
