@@ -66,7 +66,9 @@ public record HeavyRequest(MethodDescriptor method, String shape, Bytes encoded)
     return all;
   }
 
-  /// Adds heavy requests for each field of the last message type in `path`.
+  /// Adds requests to `all` that are expensive for a node, because they fill one field with many
+  /// elements or bytes. It does so for the fields of one message type. `path` leads from the
+  /// request's type to that nested type.
   ///
   /// @param wrap turns an encoded message of that type into a whole request
   private static void addFields(

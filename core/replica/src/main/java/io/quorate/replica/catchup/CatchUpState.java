@@ -20,8 +20,8 @@ sealed interface CatchUpState {
     /// Waits for the end of the pause after a failed transfer of an image.
     FOR_PAUSE,
 
-    /// The replica waits for the state that was installed from an image to replace its previous
-    /// state.
+    /// The replica has received a whole image of the state, and waits until that image has replaced
+    /// its previous state.
     FOR_SWITCH
   }
 

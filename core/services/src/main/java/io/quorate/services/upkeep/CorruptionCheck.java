@@ -41,8 +41,8 @@ public final class CorruptionCheck {
   /// How long the leader waits for the hashes of a piece.
   private static final long PATIENCE_NANOS = 10_000_000_000L;
 
-  /// The maximum number of times that a piece is read. A piece is read again if a compaction comes
-  /// between the reads of the replicas.
+  /// The maximum number of times that one [Piece] of the store is read to compare its hashes. A
+  /// piece is read again if a compaction comes between the reads of the replicas.
   private static final int ATTEMPTS = 3;
 
   /// One attempt to compare the hashes that the voters compute for one piece of the store.

@@ -120,8 +120,9 @@ final class WatchTable {
     }
   }
 
-  /// Keeps a change for the paused connections. The path is copied, because it is a slice of a
-  /// larger command.
+  /// Keeps a change of a znode for the connections whose watch events are held back for now, so
+  /// that they can be notified later. The path is copied, because it is a slice of a larger
+  /// command.
   private void keep(TreeChange.Event event) {
     long bytes =
         CHANGE_OVERHEAD

@@ -44,8 +44,8 @@ final class Owners {
     return isBusy;
   }
 
-  /// Sets up and evicts one user after the other, up to the time `until`. Authentication must be
-  /// on.
+  /// Creates users one at a time, until the time `until`. Each user becomes the owner of a group,
+  /// which is later taken away again. Authentication must be on.
   void begin(long until) {
     isBusy = users < MAX_USERS && (users == 0 || cluster.world.timeline().now() < until);
     if (isBusy) {
