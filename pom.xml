@@ -5,7 +5,7 @@
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>A strongly consistent, replicated store in which the consensus protocol is a choice</description>

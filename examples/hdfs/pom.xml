@@ -5,7 +5,7 @@
 
   <groupId>io.quorate.examples</groupId>
   <artifactId>hdfs</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <name>Example: hdfs</name>
   <description>HDFS with two name nodes, which fail over through Quorate</description>
 

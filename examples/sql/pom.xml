@@ -5,7 +5,7 @@
 
   <groupId>io.quorate.examples</groupId>
   <artifactId>sql</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <name>Example: sql</name>
   <description>An H2 database that three processes replicate</description>
 
@@ -13,7 +13,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <quorate.version>0.9.0</quorate.version>
+    <quorate.version>0.10.0</quorate.version>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <groups>!slow</groups>
   </properties>
