@@ -87,7 +87,11 @@ public enum FeatureLevel {
   /// restore replaces it. A tree remembers that it has had a restricting ACL. A session has a
   /// random id, and may come with a lease of its own. A tenant has users and roles of its own. A
   /// user may log out. A tenant may restore its group.
-  REVISION_FLOOR(26);
+  REVISION_FLOOR(26),
+
+  /// From this level on, a change of users, groups, members or alarms may be a numbered write of a
+  /// session, and sessions have room that plain leases cannot take.
+  NUMBERED_CHANGES(27);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.
@@ -96,10 +100,10 @@ public enum FeatureLevel {
   /// The number of the lowest level that another node must support, which is the highest level of
   /// the previous release. A stored state may have any lower level, but is raised to this one
   /// before it accepts new commands. So code that proposes a command need not check for this level.
-  public static final int OLDEST_PEER = SEPARATE_ENGINES.number;
+  public static final int OLDEST_PEER = REVISION_FLOOR.number;
 
   /// The Quorate release whose highest feature level is [#OLDEST_PEER].
-  public static final String OLDEST_PEER_RELEASE = "0.8.0";
+  public static final String OLDEST_PEER_RELEASE = "0.9.0";
 
   private final int number;
 
