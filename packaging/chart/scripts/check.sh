@@ -31,13 +31,18 @@ while [ "$ordinal" -gt 0 ]; do
 done
 [ -n "$ready" ] || exit 0
 
-# The templates cannot check these two in a rollback, or for a tool that only renders them, such as Argo CD.
-if [ "${ASSUMED_DEFAULTS:-}" = safe ] && [ "${INSTALLED_DEFAULTS:-legacy}" = legacy ]; then
-  echo "This release began before 0.9.0, but was rendered with the defaults of a new one. These would cut off its" >&2
+# The templates cannot check these in a rollback, or for a tool that only renders them, such as Argo CD.
+if [ -z "${INSTALLED_DEFAULTS:-}" ]; then
+  echo "The ConfigMap $name-state is missing, so this release is older than 0.9.0. Upgrade it with the chart and the" >&2
+  echo "image of 0.9.0 first." >&2
+  exit 1
+fi
+if [ "${ASSUMED_DEFAULTS:-}" = safe ] && [ "$INSTALLED_DEFAULTS" = legacy ]; then
+  echo "This release has the legacy defaults, but was rendered with those of a new one. These would cut off its" >&2
   echo "clients in other namespaces, and its restarted nodes. Set the value defaults=legacy." >&2
   exit 1
 fi
-if [ -n "${INSTALLED_STEP:-}" ] && [ $(((STEP - INSTALLED_STEP) / 2)) -ne 0 ]; then
+if [ $(((STEP - INSTALLED_STEP) / 2)) -ne 0 ]; then
   echo "tls.peers would change by more than one step, so restarted nodes could not talk to the others." >&2
   echo "See \"Turn on TLS later\" in docs/operations/kubernetes.md." >&2
   exit 1

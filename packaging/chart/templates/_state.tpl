@@ -11,21 +11,9 @@ Tools that only render the chart, such as Argo CD, find no installed release.
 {{ if ne (toString (.Values.verify).enabled) "false" }}true{{ end }}
 {{- end }}
 
-{{/* The data of the installed ConfigMap of state.yaml, as JSON. For a release of 0.8.0, they are derived. */}}
+{{/* The data of the installed ConfigMap of state.yaml, as JSON. */}}
 {{- define "quorate.installed" -}}
-{{- $name := include "quorate.name" . }}
-{{- $state := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-state" $name)).data | default dict }}
-{{- if not $state }}
-{{- /* The Service also exists while the StatefulSet is deleted for larger volumes. */}}
-{{- $version := dig "metadata" "labels" "app.kubernetes.io/version" "" (lookup "v1" "Service" .Release.Namespace (printf "%s-nodes" $name)) }}
-{{- if regexMatch "^0\\.[0-8]\\." $version }}
-{{- $state = dict "defaults" "legacy" }}
-{{- with dig "metadata" "annotations" "quorate.io/peers" "" (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
-{{- $state = merge $state (hasPrefix "https" . | ternary (dict "peers" "required" "certificate" "given") (dict "peers" "none")) }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- toJson $state }}
+{{ (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-state" (include "quorate.name" .))).data | default dict | toJson }}
 {{- end }}
 
 {{/* safe or legacy. An upgrade keeps it, so that it cuts off no client, and leaves no pod without a host. */}}

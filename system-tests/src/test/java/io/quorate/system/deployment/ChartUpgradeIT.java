@@ -40,7 +40,7 @@ class ChartUpgradeIT {
   void plainReleaseOfTheLastVersionKeepsItsDefaultsAndMovesToTls() throws Exception {
     try (var shop = Namespace.create("legacy")) {
       var chart = Releases.build(Releases.last()).resolve("packaging/chart");
-      shop.run("helm install quorate %s --wait".formatted(chart));
+      shop.run("helm install quorate %s --set defaults=legacy --wait".formatted(chart));
       var load = new Load(shop, false);
 
       // Argo CD runs this job before it applies the other objects.

@@ -37,6 +37,11 @@ class ChartScriptsIT {
 
   @TempDir Path directory = Path.of("");
   private Path data = Path.of("");
+
+  /// What `check.sh` learns about a release that an upgrade does not change.
+  private static final Map<String, String> INSTALLED =
+      Map.of("INSTALLED_DEFAULTS", "safe", "INSTALLED_STEP", "3", "STEP", "3");
+
   private final Map<String, String> variables = new HashMap<>();
 
   @BeforeEach
@@ -236,6 +241,7 @@ class ChartScriptsIT {
       answers.append("q-%s.nodes) %s;;\n".formatted(ordinal, answer));
     }
     standIn("bash", answers + "esac");
+    variables.putAll(INSTALLED);
     var ran = run("", "check.sh", "q", "nodes", replicas);
     assertThat(ran.exit()).isEqualTo(refusal.isEmpty() ? 0 : 1);
     assertThat(ran.err()).contains(refusal);
@@ -250,6 +256,7 @@ class ChartScriptsIT {
   @Test
   void upgradeContinuesPastAPodThatItReplaces() throws Exception {
     standIn("bash", "case $3 in q-0.nodes) false;; q-*) echo HTTP/1.1 200 X;; esac");
+    variables.putAll(INSTALLED);
     run("", "check.sh", "q", "nodes", "3", "q-0 ").success();
     assertThat(run("", "check.sh", "q", "nodes", "3", "q-1 ").exit()).isOne();
   }
@@ -289,13 +296,13 @@ class ChartScriptsIT {
     run("mkdir \"$5\"", "restore.sh", "other", "claim/other").success();
   }
 
-  /// A Helm release of version 0.8.0 has not recorded its installed values, so they are empty.
+  /// A Helm release before version 0.9.0 has not recorded its installed values, so they are empty.
   @ParameterizedTest
   @CsvSource({
-    "'', safe, '', 3, defaults=legacy",
+    "'', safe, '', 3, 0.9.0 first",
     "legacy, safe, 3, 3, defaults=legacy",
-    "'', '', '', 0, ''",
-    "'', legacy, '', 0, ''",
+    "'', '', '', 0, 0.9.0 first",
+    "legacy, legacy, 0, 0, ''",
     "safe, safe, 3, 3, ''",
     "legacy, '', 1, 2, ''",
     "legacy, '', 0, 2, more than one step",
