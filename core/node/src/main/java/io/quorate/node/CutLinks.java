@@ -1,6 +1,5 @@
 package io.quorate.node;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.PeerHealth.State;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.Network;
@@ -114,8 +113,7 @@ final class CutLinks {
 
   private void send(GroupMessage.CutOff report, LongPredicate isMeant) {
     if (!node.table().isWithheld()) {
-      long level = FeatureLevel.REVISION_FLOOR.number();
-      node.group().sendToOthers(report, isMeant.and(other -> node.supports(other, level)));
+      node.group().sendToOthers(report, isMeant);
     }
   }
 }

@@ -438,12 +438,8 @@ public final class Node<R> implements Scheduler {
 
   /// Whether every member supports a feature level, according to its last handshake.
   public boolean allSupport(long level) {
-    return members().nodes().keySet().stream().allMatch(node -> supports(node, level));
-  }
-
-  /// Whether one node supports a feature level, according to its last handshake.
-  public boolean supports(long node, long level) {
-    return connections.handshake.supports(node, level);
+    return members().nodes().keySet().stream()
+        .allMatch(node -> connections.handshake.supports(node, level));
   }
 
   /// The reasons for which other nodes refuse this one, or are too old for it, by node.

@@ -12,8 +12,6 @@ import com.nimbusds.jwt.SignedJWT;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
-import io.quorate.system.Releases;
-import io.quorate.system.Suite;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,8 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,26 +108,6 @@ class LoginsIT {
       assertThat(send(at(cluster, "/metrics")))
           .containsPattern("\nquorate_failed_logins_total 6\\b");
       put(cluster, 1, logIn(cluster, Homes.PASSWORD));
-    }
-  }
-
-  @Test
-  @Tag(Suite.UPGRADE)
-  void logoutWaitsForTheLastOldNode() throws Exception {
-    var release = Releases.build("0.8.0");
-    try (var cluster = Cluster.of(2, "logout-upgrade", "--bcrypt-cost=4")) {
-      cluster.useBuild(2, release);
-      Homes.create(cluster.startAll());
-      var token = logIn(cluster, Homes.PASSWORD);
-      assertThat(logOut(cluster, token).err()).contains("finish the upgrade");
-      put(cluster, 2, token);
-
-      cluster.terminate(2);
-      cluster.useProgram(2, Cluster.quorate("server"));
-      cluster.start(2);
-      cluster.awaitReady(2);
-      Awaitility.await().until(() -> logOut(cluster, token).exit() == 0);
-      assertThatThrownBy(() -> put(cluster, 2, token)).hasMessageContaining(INVALID);
     }
   }
 }

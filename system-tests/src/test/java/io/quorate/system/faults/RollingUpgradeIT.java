@@ -78,15 +78,14 @@ class RollingUpgradeIT {
           }
           var other = protocol.equals("raft") ? "zab" : "raft";
           assertThat(client.groups().switchProtocol("files", other).changed()).isTrue();
-          assertThat(restoreCopy(cluster, client, folder)).contains("history is compacted");
+          restoreCopy(cluster, client, folder);
           nodes.rollBack(1, release);
           for (int node : List.of(3, 4, 1)) {
             nodes.upgrade(node);
           }
 
           held.guarded().put("owner", "first");
-          Awaitility.await()
-              .until(() -> !restoreCopy(cluster, client, folder).contains("history is compacted"));
+          restoreCopy(cluster, client, folder);
           assertThat(client.inGroup("files").get("large").orElseThrow().value()).hasToString(LARGE);
           try (var late = client.replicate("sums", ByteCounter.type(1))) {
             assertThat(late.position()).isEqualTo(ByteCounter.COMMANDS_PER_SNAPSHOT);
@@ -103,19 +102,14 @@ class RollingUpgradeIT {
     assertThat(RunningBackup.json("list", archive).getAsJsonArray("gaps")).isEmpty();
   }
 
-  /// Restores a group, and checks that its revision jumps ahead, even while some node does not
-  /// support gaps in revisions.
-  ///
-  /// @return the notes of the command
-  private static String restoreCopy(Cluster cluster, QuorateClient client, Path folder)
+  /// Restores a group, and checks that its revision jumps ahead.
+  private static void restoreCopy(Cluster cluster, QuorateClient client, Path folder)
       throws Exception {
     var file = folder.resolve("config.db").toString();
     cluster.command("snapshot", "save", file, "--group=config").success();
-    var restore = cluster.command("group", "restore", "copy", file, "--replace");
-    restore.success();
+    cluster.command("group", "restore", "copy", file, "--replace").success();
     assertThat(client.inGroup("copy").put("token", "").revision())
         .isGreaterThan(1_000_000_000_000L);
-    return restore.err();
   }
 
   private static void createGroups(QuorateClient client, String protocol) {

@@ -62,7 +62,7 @@ public final class TopCommand extends ClusterCommand {
       if (!e.code().equals("UNIMPLEMENTED")) {
         throw e;
       }
-      output.note("quorate top needs nodes of Quorate 0.9.0 or later. Try quorate group list.");
+      output.note("quorate top needs a Quorate cluster, because etcd does not report its load.");
       return 1;
     }
   }
@@ -77,7 +77,7 @@ public final class TopCommand extends ClusterCommand {
     if (!load.missingNodes().isEmpty()) {
       lines.add("");
       lines.add(
-          "The load of %s is missing. A node reports only if it is up, and if all nodes run 0.9.0 or later."
+          "The load of %s is missing, because it has not answered. See quorate status."
               .formatted(Text.cell(ByteSequence.of(String.join(", ", load.missingNodes())))));
     }
     return lines;

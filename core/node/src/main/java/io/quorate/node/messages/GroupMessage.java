@@ -128,7 +128,7 @@ public sealed interface GroupMessage {
   record LacksRoom() implements GroupMessage {}
 
   /// Reports that the group's replicated state has used up its share of the sender's memory. The
-  /// message is sent repeatedly, and needs the feature level `REVISION_FLOOR`.
+  /// message is sent repeatedly.
   record LacksMemory() implements GroupMessage {}
 
   /// Asks the leader to announce each newly decided entry at once, up to the log index `upTo`.
@@ -147,8 +147,7 @@ public sealed interface GroupMessage {
 
   record ProbeReturned(long sentAt) implements OfLinks {}
 
-  /// Reports that a follower has found the host of its leader silent: see `CutLinks`. The message
-  /// needs the feature level `REVISION_FLOOR`.
+  /// Reports that a follower has found the host of its leader silent: see `CutLinks`.
   record CutOff(long follower, long leader) implements OfLinks {}
 
   /// The sender's round-trip times to the other nodes, by node. They form its row of the table in

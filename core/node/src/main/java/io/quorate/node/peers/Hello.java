@@ -33,11 +33,6 @@ public record Hello(
     List<StartHistory.Start> starts,
     boolean replaces,
     Situation situation) {
-  /// The highest type number of a group message in version 0.8.0, which each hello announces. A
-  /// node of that version sends another node only the message types up to the number in that node's
-  /// hello. Types that were added later depend on a feature level instead.
-  private static final int KINDS = 37;
-
   /// The sender's view of the members.
   ///
   /// @param peerUrls the sender's own addresses, so that a node that has never heard of it can
@@ -81,7 +76,7 @@ public record Hello(
           var rest = new WireWriter();
           StartHistory.Start.LIST.write(hello.starts, rest);
           rest.bool(hello.replaces);
-          rest.u8(KINDS);
+          rest.u8(0); // an unused byte, which the previous release expects
           var situation = hello.situation;
           rest.strings(situation.peerUrls);
           rest.bool(situation.hasBegun);
@@ -120,7 +115,7 @@ public record Hello(
           var starts = isEmpty ? List.<StartHistory.Start>of() : StartHistory.Start.LIST.read(rest);
           boolean replaces = !isEmpty && rest.bool();
           if (!isOld || rest.remaining() > 0) {
-            rest.u8(); // skips the sender's highest message kind; see KINDS
+            rest.u8(); // the unused byte
           }
           var situation =
               isOld && rest.remaining() == 0

@@ -105,7 +105,7 @@ class GroupMessageTest {
     refused(GroupMessage.CODEC, Bytes.of(refusal), "unknown refusal: 5");
   }
 
-  /// The expected bytes are those that version 0.8.0 sends.
+  /// The expected bytes are those that the previous release sends.
   @Test
   void authorityHasNoLengthOnTheWire() {
     var nobody = GroupMessage.CODEC.encode(new GroupMessage.AskLessor(7, true, 0, Bytes.EMPTY));

@@ -27,9 +27,9 @@ class PeerCodecTest {
           3,
           new DiskId(4, -5),
           6,
-          "0.8.0",
+          "0.9.0",
           "raft",
-          25,
+          26,
           STARTS,
           true,
           new Hello.Situation(
@@ -54,15 +54,19 @@ class PeerCodecTest {
     }
   }
 
-  /// The expected bytes are the hello as version 0.8.0 encodes it.
+  /// Version 0.9.0 writes 0x25 into the unused byte, and skips that byte when it reads.
   @Test
-  void helloHasTheBytesOfThePreviousRelease() {
+  void helloHasTheBytesOfThePreviousRelease() throws MalformedException {
+    var bytes =
+        "5148492101ffffffffffffffff0000000000000002000000000000000300000000000000"
+            + "04fffffffffffffffb0605302e392e3004726166741a4102000000000000000700ffffff"
+            + "fffffffff8ac0201%s010a687474703a2f2f613a31010100000000000000070000000000"
+            + "00000800000005020000000100000004";
+
     assertThat(HexFormat.of().formatHex(Hello.CODEC.encode(HELLO).toArray()))
-        .isEqualTo(
-            "5148492101ffffffffffffffff0000000000000002000000000000000300000000000000"
-                + "04fffffffffffffffb0605302e382e300472616674194102000000000000000700ffffff"
-                + "fffffffff8ac020125010a687474703a2f2f613a31010100000000000000070000000000"
-                + "00000800000005020000000100000004");
+        .isEqualTo(bytes.replace("%s", "00"));
+    assertThat(Hello.CODEC.decode(Bytes.of(HexFormat.of().parseHex(bytes.replace("%s", "25")))))
+        .isEqualTo(HELLO);
   }
 
   @Test

@@ -4,7 +4,6 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.ZoneNames;
-import io.quorate.base.FeatureLevel;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.GroupLimits;
 import io.quorate.store.cluster.directory.GroupSetup;
@@ -34,10 +33,6 @@ public final class GroupSettingsMessages {
         new Rates(
             settings.hasMaxCalls() ? Math.max(0, settings.getMaxCalls()) : -1,
             settings.hasMaxWriteBytes() ? Math.max(0, settings.getMaxWriteBytes()) : -1);
-    if (!rates.equals(Rates.UNCHANGED) && !FeatureLevel.REVISION_FLOOR.isReachedAt(level)) {
-      throw new IllegalArgumentException(
-          "rate limits need version 0.9.0 on all nodes: finish the upgrade first");
-    }
     return new GroupSetup(
         settings.hasOwner() ? settings.getOwner() : null,
         settings.hasQuotaBytes() ? Math.max(-1, settings.getQuotaBytes()) : null,

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.accounts.Charge;
 import io.quorate.node.Node;
@@ -143,8 +142,7 @@ final class Attempts implements Call.Receiver {
     } else {
       open.metadata().caller().timer().onForwarded(tried.getLast());
       long nanosLeft = open.metadata().caller().charge().nanosLeft();
-      if (nanosLeft != Charge.NEVER
-          && node.supports(tried.getLast(), FeatureLevel.REVISION_FLOOR.number())) {
+      if (nanosLeft != Charge.NEVER) {
         opened.send(new Message.Timeout(nanosLeft).encode());
       }
       opened.send(open.encode());

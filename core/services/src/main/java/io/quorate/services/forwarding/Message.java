@@ -23,8 +23,7 @@ sealed interface Message {
   /// @param request the request of a unary method; empty for a stream
   record Open(String method, int group, Rpc.Metadata metadata, Bytes request) implements Message {}
 
-  /// The time after which the client cancels a call. This message precedes the call's [Open], and
-  /// is sent only to nodes that support the feature level `REVISION_FLOOR`.
+  /// The time after which the client cancels a call. This message precedes the call's [Open].
   record Timeout(long nanos) implements Message {}
 
   /// One of the client's requests in a stream. Each is sent only after the serving node has sent a
@@ -59,11 +58,10 @@ sealed interface Message {
   }
 
   /// Says that responses of this total size wait at the serving node for credit, which a [Taken]
-  /// grants. This message is sent only from the feature level `ACCOUNTS` on.
+  /// grants.
   record Waiting(long bytes) implements Message {}
 
-  /// Names the node that leads the group, for the next call. This message is sent only from the
-  /// feature level `ACCOUNTS` on.
+  /// Names the node that leads the group, for the next call.
   record Leader(long node) implements Message {}
 
   /// Ends a call.

@@ -22,7 +22,7 @@ final class MetadataCodec {
 
   /// The marker that precedes the name of a tenant's user. Marker and name are appended to the very
   /// end of the caller's address. The field for the certificate's common name cannot carry that
-  /// name, because a node of version 0.8.0 would then not restrict it to the users of tenants.
+  /// name, because that field is not restricted to the users of tenants.
   private static final String TENANT_USER = " CN=";
 
   private MetadataCodec() {}

@@ -7,7 +7,6 @@ import io.quorate.api.quorate.TopRequest;
 import io.quorate.api.quorate.TopResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.accounts.AccountTree;
@@ -41,7 +40,7 @@ public final class TopService {
               .unary(TopService::top));
 
   /// Asks a node for a sample of its load. The request is the name of a group, or empty for all
-  /// groups. Only nodes with [FeatureLevel#REVISION_FLOOR] have this method.
+  /// groups.
   private static final NodeMethod<String, TopResponse> SAMPLE =
       new NodeMethod<>(
           "node/Sample",
@@ -148,14 +147,13 @@ public final class TopService {
 
     void begin() {
       var node = served.node();
-      boolean mayAsk = FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel());
       sample(group, report -> onReport(node.id(), report));
 
       for (var each : node.members().nodes().values()) {
         long id = each.id();
         missing.put(id, each.label());
 
-        if (mayAsk && id != node.id() && node.isReachable(id)) {
+        if (id != node.id() && node.isReachable(id)) {
           awaited++;
           SAMPLE.call(
               forwarder.only(id),

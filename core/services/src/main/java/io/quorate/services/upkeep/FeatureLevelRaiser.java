@@ -62,10 +62,10 @@ public final class FeatureLevelRaiser {
     return store.featureLevel() < level && !store.directory().isEmpty();
   }
 
-  /// Raises the feature level from a follower if the leader has not done so. A leader with version
-  /// 0.8.0 waits for a lost node indefinitely, while this node holds its commands back. The
-  /// follower needs links to a quorum, because otherwise the group may depend on nodes that are too
-  /// old for the level.
+  /// Raises the feature level from a follower if the leader has not done so. A leader of the
+  /// previous release waits for a lost node before it raises that release's level, while this node
+  /// holds its commands back. The follower needs links to a quorum, because otherwise the group may
+  /// depend on nodes that are too old for the level.
   private void raiseAsFollower(GroupTasks.Done done) {
     var quorum = Quorum.ofElectedTerms(group.replica().era());
     if (isBelow(FeatureLevel.OLDEST_PEER)

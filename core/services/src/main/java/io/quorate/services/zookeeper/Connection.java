@@ -2,7 +2,6 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.base.accounts.Requester;
@@ -239,9 +238,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     try {
       var limit = tree.rateLimit();
-      boolean mayMix =
-          FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())
-              && caller.charge().hasRoom(TreeCommand.Writes.READ_BYTES);
+      boolean mayMix = caller.charge().hasRoom(TreeCommand.Writes.READ_BYTES);
       var packets =
           inbox.takeStep(limit == null ? Rates.NONE : limit.rates(), mayMix ? readsBetween : 0);
       if (limit != null && !isWithin(limit, packets)) {

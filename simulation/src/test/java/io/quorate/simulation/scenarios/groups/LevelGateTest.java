@@ -109,7 +109,8 @@ class LevelGateTest {
             each -> each.id() == id && each.name().equals(name) && each.version().equals("0.2.0"));
   }
 
-  /// Version 0.8.0 leads like a node that does not serve: it raises no level while a node is lost.
+  /// The previous release leads like a node that does not serve: while a node is lost, it does not
+  /// raise the level that this version needs.
   @Test
   void writeAtAFollowerWaitsUntilThatNodeHasRaisedTheLevel() {
     var old = new OldCluster(3, Raft.PROTOCOL);

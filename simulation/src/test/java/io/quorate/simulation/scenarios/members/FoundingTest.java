@@ -155,7 +155,7 @@ class FoundingTest {
     assertThat(outOfService(second)).contains("quorate member replace n2");
   }
 
-  /// Encodes a hello as versions before 0.8.0 send it. Versions before 0.3.0 say nothing about
+  /// Encodes a hello as a version that is too old sends it. Versions before 0.3.0 say nothing about
   /// their data in it.
   private static Bytes oldHello(String version, long level, boolean tellsSituation) {
     var out = new WireWriter();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// feature level.
 class OldPeerTest {
   private static final String ADVICE =
-      "upgrade the cluster to 0.8.0 first, or stop all nodes and upgrade them at once";
+      "upgrade the cluster to 0.9.0 first, or stop all nodes and upgrade them at once";
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
   private Node<?> node;
@@ -74,7 +74,7 @@ class OldPeerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.1.0, 0", "0.7.0, 23"})
+  @CsvSource({"0.1.0, 0", "0.8.0, 25"})
   void helloIsRefusedWithAdvice(String version, long level) {
     var hello = new WireWriter();
     writeHello(version, level, hello);
@@ -88,9 +88,9 @@ class OldPeerTest {
   void welcomeOpensNoLinkAndTheStatusHasTheAdvice() {
     var welcome = new WireWriter();
     welcome.u8(1);
-    writeHello("0.7.0", 23, welcome);
+    writeHello("0.8.0", 25, welcome);
     assertThat(node.networkListener().onAnswer(peer.id(), welcome.toBytes())).isFalse();
-    assertThat(node.refusedBy().get(peer.id())).contains("version 0.7.0", ADVICE);
+    assertThat(node.refusedBy().get(peer.id())).contains("version 0.8.0", ADVICE);
   }
 
   @Test

@@ -28,7 +28,6 @@ import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.cluster.users.TenantUsers;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -77,24 +76,16 @@ public final class Target implements AutoCloseable {
   }
 
   /// Reads the group's owner, users and roles. It also refreshes the cached answer of [#getsUsers].
-  ///
-  /// @return null while some node is too old to support the users of tenants
-  public @Nullable TenantUsers readTenant() {
-    var found = members.atOne(Target::tenantAt);
-    isTenant = found.map(TenantUsers::owner).isPresent();
-    return found.orElse(null);
+  public TenantUsers readTenant() {
+    var tenant = members.atOne(Target::tenantAt);
+    isTenant = tenant.owner() != null;
+    return tenant;
   }
 
-  private static Optional<TenantUsers> tenantAt(MemberClient member) {
+  private static TenantUsers tenantAt(MemberClient member) {
+    var response = member.call(EtcdMoveGrpc.getTenantMethod(), TenantRequest.getDefaultInstance());
     try {
-      var response =
-          member.call(EtcdMoveGrpc.getTenantMethod(), TenantRequest.getDefaultInstance());
-      return Optional.of(TenantUsers.CODEC.decode(Bytes.of(response.getUsers().toByteArray())));
-    } catch (MoveException e) {
-      if (e.is(Failure.UNKNOWN_METHOD, Failure.TENANTS_NOT_READY)) {
-        return Optional.empty();
-      }
-      throw e;
+      return TenantUsers.CODEC.decode(Bytes.of(response.getUsers().toByteArray()));
     } catch (MalformedException e) {
       throw new MoveException(
           "this command cannot read the users of the group: use the version of the nodes");
@@ -105,7 +96,7 @@ public final class Target implements AutoCloseable {
   /// are copied to such a group would belong to the whole cluster.
   public TenantUsers requireTenant() {
     var tenant = readTenant();
-    if (tenant == null || tenant.owner() == null) {
+    if (tenant.owner() == null) {
       throw new MoveException("the group %s has no owner, so it cannot get users".formatted(group));
     }
     return tenant;

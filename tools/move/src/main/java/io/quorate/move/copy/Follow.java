@@ -74,7 +74,7 @@ public final class Follow {
       target.create();
     } else if (!target.isDefault()) {
       var tenant = target.readTenant();
-      if (tenant != null && !(tenant.users().isEmpty() && tenant.roles().isEmpty())) {
+      if (!tenant.users().isEmpty() || !tenant.roles().isEmpty()) {
         throw new MoveException(
             "this tenant has users or roles, which those of etcd would replace: delete them first");
       }

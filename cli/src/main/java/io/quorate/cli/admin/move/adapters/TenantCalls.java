@@ -10,15 +10,12 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.TenantUsers;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Reads and imports the users of a tenant with the calls of a migration, which carry the hashes of
 /// passwords. The Java client does not offer them.
 public record TenantCalls(ClusterOptions cluster, String group) {
   /// Reads the users and roles of the tenant.
-  ///
-  /// @return null while some node is too old for the users of tenants
-  public @Nullable TenantUsers read() {
+  public TenantUsers read() {
     return call(Target::readTenant);
   }
 
@@ -44,7 +41,7 @@ public record TenantCalls(ClusterOptions cluster, String group) {
             .set(imported, target.requireTenant(), true));
   }
 
-  private <T extends @Nullable Object> T call(Function<Target, T> work) {
+  private <T> T call(Function<Target, T> work) {
     var settings = GrpcNetwork.settingsOf(cluster.access());
     try (var target = new Target(group, settings, new SystemClock())) {
       target.logIn();

@@ -19,8 +19,7 @@ import io.quorate.store.storage.mvcc.RevisionGap;
 import java.util.List;
 
 /// The format of an image that lists the changes of a store. It does not depend on how they are
-/// stored. Snapshot files contain it, and replicas exchange it where they cannot use a [BulkImage]
-/// yet.
+/// stored. Snapshot files contain it, whereas replicas exchange a [BulkImage].
 ///
 /// An image consists of pieces: see [PieceChain].
 ///

@@ -55,7 +55,6 @@ class ImageTest {
     return new StoreHarness(new HeapEngines(), SMALL);
   }
 
-  /// Version 0.8.0 sends the changes of a group with a low feature level.
   private List<Bytes> image(int pieceBytes) {
     return form == Form.CHANGES ? store.image(pieceBytes) : store.imageForReplica(pieceBytes);
   }
