@@ -91,7 +91,10 @@ public enum FeatureLevel {
 
   /// From this level on, a change of users, groups, members or alarms may be a numbered write of a
   /// session, and sessions have room that plain leases cannot take.
-  NUMBERED_CHANGES(27);
+  NUMBERED_CHANGES(27),
+
+  /// From this level on, the cluster remembers revoked certificates and the names of deleted users.
+  REVOCATIONS(28);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

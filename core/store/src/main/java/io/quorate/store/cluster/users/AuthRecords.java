@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// | 05, session id | the id of the session's owner |
 /// | 06, group | the version of the last change of a [Tenant] |
 /// | 07, hash | a [Token] that was logged out, and has not expired |
+/// | 08, hash | nothing; the name of one of the [FormerUsers] has this hash |
+/// | 09, name | the time at which a user has taken the name of a former user |
+/// | 0A, line | nothing; the line describes one of the [RevokedCertificates] |
 public final class AuthRecords {
   public static final RecordType<Bytes> RECORDS =
       RecordType.of(
@@ -37,6 +40,9 @@ public final class AuthRecords {
   static final int OWNER = 5;
   static final int TENANT = 6;
   static final int LOGOUT = 7;
+  static final int FORMER_NAME = 8;
+  static final int START = 9;
+  static final int REVOCATION = 10;
 
   /// Receives a changed record.
   interface Writer {

@@ -51,7 +51,8 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
   CommandAuthorizer(ApplyContext context) {
     var stored = context.stored();
     this.context = context;
-    this.policy = new Policy(stored, context::memtable);
+    this.policy =
+        new Policy(stored, context::memtable, () -> context.hasLevel(FeatureLevel.REVOCATIONS));
     this.sessions = context.get(Sessions.class);
     context.provide(Policy.class, policy);
     context.provide(Sessions.Owners.class, this);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,8 @@ public final class Policy {
   private final TreeMap<String, Role> roles = new TreeMap<>();
   private final Tokens tokens;
   private final Tokens loggedOut;
+  private final FormerUsers former;
+  private final RevokedCertificates revoked;
 
   private final Tenant cluster = new Tenant();
 
@@ -59,13 +62,22 @@ public final class Policy {
   private long version;
   private boolean isEnabled;
 
-  /// Loads the policy from an engine.
+  /// Loads the policy from an engine that no node uses.
   ///
   /// @param memtable gives the memtable that receives the changes
   public Policy(EngineView stored, Supplier<Memtable> memtable) {
+    this(stored, memtable, () -> true);
+  }
+
+  /// Loads the policy of a replica.
+  ///
+  /// @param remembersNames whether the feature level allows the records of [FormerUsers]
+  Policy(EngineView stored, Supplier<Memtable> memtable, BooleanSupplier remembersNames) {
     this.records = (key, value) -> AuthRecords.put(memtable.get(), key, value);
     this.tokens = new Tokens(stored, records, AuthRecords.TOKEN);
     this.loggedOut = new Tokens(stored, records, AuthRecords.LOGOUT);
+    this.former = new FormerUsers(stored, records, remembersNames);
+    this.revoked = new RevokedCertificates(stored, records);
     AuthRecords.read(
         stored,
         AuthRecords.STATE,
@@ -132,6 +144,14 @@ public final class Policy {
   /// change.
   public Tokens loggedOut() {
     return loggedOut;
+  }
+
+  public FormerUsers former() {
+    return former;
+  }
+
+  public RevokedCertificates revoked() {
+    return revoked;
   }
 
   /// Returns the rights of a user, who must be in the current version of the policy.
@@ -238,7 +258,7 @@ public final class Policy {
     return switch (change) {
       case Enable _ -> enable();
       case Disable _ -> disable();
-      case AddUser(var name, var password) -> addUser(name, password, home);
+      case AddUser(var name, var password, long start) -> addUser(name, password, start, home);
       case DeleteUser(var name) -> deleteUser(name, home);
       case ChangePassword(var name, var password) -> changePassword(name, password, home);
       case GrantRole(var user, var role) -> grantRole(user, role);
@@ -275,7 +295,7 @@ public final class Policy {
     return changed();
   }
 
-  private @Nullable Failure addUser(String name, @Nullable String password, int home) {
+  private @Nullable Failure addUser(String name, @Nullable String password, long start, int home) {
     boolean isOfTenant = home != User.NO_HOME;
     if (name.isEmpty()) {
       return Failure.USER_EMPTY;
@@ -284,10 +304,15 @@ public final class Policy {
     } else if (isOfTenant && hasControlCharacter(name)) {
       return Failure.CONTROL_CHARACTER_IN_NAME;
     }
-    return users.containsKey(name)
-        ? Failure.USER_EXISTS
-        : putIfSmall(
-            new User(name, version + 1, password, version + 1, List.of(), home, isOfTenant));
+    var failure =
+        users.containsKey(name)
+            ? Failure.USER_EXISTS
+            : putIfSmall(
+                new User(name, version + 1, password, version + 1, List.of(), home, isOfTenant));
+    if (failure == null) {
+      former.onAdded(name, start);
+    }
+    return failure;
   }
 
   /// Whether a name contains a control character. Control characters are refused in a tenant's
@@ -596,6 +621,7 @@ public final class Policy {
     forget(users.remove(name));
     records.put(keyOf(AuthRecords.USER, name), null);
     tokens.endAllOf(name);
+    former.onRemoved(name);
   }
 
   private void removeRole(String name) {
@@ -681,6 +707,8 @@ public final class Policy {
     roles.values().forEach(role -> Role.CODEC.write(role, out));
     tokens.write(out);
     loggedOut.write(out);
+    former.write(out);
+    revoked.write(out);
     if (cluster.version != version) {
       out.varint(cluster.version);
     }

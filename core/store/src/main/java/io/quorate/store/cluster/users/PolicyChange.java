@@ -18,7 +18,13 @@ public sealed interface PolicyChange {
   /// Adds a user.
   ///
   /// @param password the bcrypt hash of the user's password; null for none
-  record AddUser(String name, @Nullable String password) implements PolicyChange {}
+  /// @param startMillis the time from which the user exists, for [FormerUsers]. It must be 0 below
+  ///   [io.quorate.base.FeatureLevel#REVOCATIONS]
+  record AddUser(String name, @Nullable String password, long startMillis) implements PolicyChange {
+    public AddUser(String name, @Nullable String password) {
+      this(name, password, 0);
+    }
+  }
 
   record DeleteUser(String name) implements PolicyChange {}
 
@@ -45,7 +51,7 @@ public sealed interface PolicyChange {
   /// The name of the user whom the change concerns; null if it concerns none.
   default @Nullable String changedUser() {
     return switch (this) {
-      case AddUser(var name, _) -> name;
+      case AddUser(var name, _, _) -> name;
       case DeleteUser(var name) -> name;
       case ChangePassword(var name, _) -> name;
       case GrantRole(var user, _) -> user;
@@ -76,10 +82,13 @@ public sealed interface PolicyChange {
           switch (change) {
             case Enable _ -> out.u8(1);
             case Disable _ -> out.u8(2);
-            case AddUser(var name, var password) -> {
-              out.u8(3);
+            case AddUser(var name, var password, long startMillis) -> {
+              out.u8(startMillis == 0 ? 3 : 12);
               out.string(name);
               out.strings(password == null ? List.of() : List.of(password));
+              if (startMillis != 0) {
+                out.u64(startMillis);
+              }
             }
             case DeleteUser(var name) -> {
               out.u8(4);
@@ -127,7 +136,11 @@ public sealed interface PolicyChange {
           return switch (kind) {
             case 1 -> new Enable();
             case 2 -> new Disable();
-            case 3 -> new AddUser(in.string(), in.strings().stream().findFirst().orElse(null));
+            case 3, 12 ->
+                new AddUser(
+                    in.string(),
+                    in.strings().stream().findFirst().orElse(null),
+                    kind == 3 ? 0 : in.u64());
             case 4 -> new DeleteUser(in.string());
             case 5 -> new ChangePassword(in.string(), in.string());
             case 6 -> new GrantRole(in.string(), in.string());

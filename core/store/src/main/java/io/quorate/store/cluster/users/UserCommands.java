@@ -31,5 +31,11 @@ public final class UserCommands {
           .ofNodes(47, "LogOut", Token.Logout.CODEC::decode)
           .changes((users, logout) -> users.policy().logOut(logout));
 
+  /// The command that stores revocations. It needs [io.quorate.base.FeatureLevel#REVOCATIONS].
+  public static final CommandType ADD_REVOCATIONS =
+      SUBJECT
+          .ofNodes(48, "AddRevocations", RevokedCertificates.CODEC::decode)
+          .runs((users, lines) -> users.policy().revoked().add(lines));
+
   private UserCommands() {}
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.Authority;
@@ -172,6 +173,34 @@ class PolicyTest {
     change(new PolicyChange.RevokeRole("ann", "root"));
     assertThat(apply(new PolicyChange.AddRole("second").command().by(earlier)))
         .isEqualTo(Failure.POLICY_CHANGED);
+  }
+
+  @Test
+  void onlyTheSuccessorOfADeletedUserRefusesEarlierTokens() throws MalformedException {
+    store.entry(StoreHarness.raiseLevel(FeatureLevel.REVOCATIONS.number()));
+    change(new PolicyChange.DeleteUser("ann"));
+    change(new PolicyChange.AddUser("ann", null, 5_000));
+    change(new PolicyChange.AddUser("bob", null, 5_000));
+    assertThat(change(new PolicyChange.AddUser("ann", null, 9_000))).isEqualTo(Failure.USER_EXISTS);
+    apply(
+        Command.ofNode(
+            UserCommands.ADD_REVOCATIONS, RevokedCertificates.CODEC.encode(List.of("line"))));
+
+    var copy = new StoreHarness();
+    copy.install(store.image(1 << 16), "copy");
+    for (var each : List.of(policy(), copy.store.policy())) {
+      assertThat(each.former().predates(4_000, "ann")).isTrue();
+      assertThat(each.former().predates(5_000, "ann")).isFalse();
+      assertThat(each.former().predates(Long.MIN_VALUE, "bob")).isFalse();
+      assertThat(each.former().contains("ann")).isTrue();
+      assertThat(each.revoked().all()).containsExactly("line");
+    }
+  }
+
+  @Test
+  void deletionBelowItsFeatureLevelLeavesNoRecord() {
+    change(new PolicyChange.DeleteUser("ann"));
+    assertThat(policy().former().contains("ann")).isFalse();
   }
 
   @Test
