@@ -144,7 +144,8 @@ final class NodeLifecycle {
             parts.accounts,
             GroupSettings.of(config),
             parts.measurements.reports(LOG::info, LOG::warn),
-            parts.auth.start(new ThreadWorker(parts.passwords, parts.loop::submit)));
+            parts.auth.start(
+                new ThreadWorker(parts.passwords, parts.loop::submit), parts.tls.revocations()));
     control.ifPresent(groups.dev()::use);
     if (!node.isWithoutIds()) {
       Membership.keep(parts.disk, node.members());
@@ -192,6 +193,7 @@ final class NodeLifecycle {
         () ->
             Stream.of(
                     parts.tls.warnings().stream(),
+                    parts.auth.warning().stream(),
                     unverified.text().stream(),
                     words.warnings().stream(),
                     parts.network.troubles().stream())

@@ -32,25 +32,25 @@ public final class Verifier extends X509ExtendedTrustManager {
 
   private final Authorities authorities;
   private final List<X509CRL> revoked;
+  private final Revocations earlier;
   private final List<String> allowedNames;
   private final List<String> allowedHosts;
 
-  /// A verifier without revocation lists, which allows all names.
-  public Verifier(Authorities authorities) {
-    this(authorities, List.of(), List.of(), List.of());
-  }
-
-  /// Creates a verifier that can also check revocation lists and restrict the accepted names.
+  /// Creates a verifier.
   ///
+  /// @param revoked the current revocation lists
+  /// @param earlier the revocations that count even if the current lists lack them
   /// @param allowedNames a certificate must have one of these common names; empty to allow any
   /// @param allowedHosts a certificate must be valid for one of these hosts; empty to allow any
   public Verifier(
       Authorities authorities,
       List<X509CRL> revoked,
+      Revocations earlier,
       List<String> allowedNames,
       List<String> allowedHosts) {
     this.authorities = authorities;
     this.revoked = revoked;
+    this.earlier = earlier;
     this.allowedNames = allowedNames;
     this.allowedHosts = allowedHosts;
   }
@@ -118,7 +118,8 @@ public final class Verifier extends X509ExtendedTrustManager {
   }
 
   private boolean isRevoked(X509Certificate certificate) {
-    return revoked.stream().anyMatch(list -> list.isRevoked(certificate));
+    return revoked.stream().anyMatch(list -> list.isRevoked(certificate))
+        || earlier.contains(certificate, authorities);
   }
 
   private static void checkHost(X509Certificate own, String host) throws Refusal {

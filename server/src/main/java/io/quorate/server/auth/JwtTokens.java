@@ -40,10 +40,17 @@ final class JwtTokens implements AuthPorts.SignedTokens {
   /// verification takes up to half a millisecond.
   private static final int MAX_VERIFIED = 4_096;
 
+  /// How far the clock of a token's issuer may be ahead of this node's clock.
+  private static final long EARLY_MILLIS = 60_000;
+
+  /// How far the clock of another service may be behind this node's clock. It is less than
+  /// [#EARLY_MILLIS], because it prolongs each token.
+  private static final long LATE_MILLIS = 10_000;
+
   private record Verified(AuthPorts.Claims claims, long fromMillis) {}
 
   private final JWSAlgorithm method;
-  private final JwtKeys keys;
+  private final JwtKeyFiles files;
   private final Duration ttl;
   private final String userClaim;
 
@@ -54,6 +61,9 @@ final class JwtTokens implements AuthPorts.SignedTokens {
   /// The tokens that have been verified, least recently used first. Only the node loop uses this
   /// map.
   private final LinkedHashMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
+
+  /// The keys that have verified the tokens in [#verified].
+  private @Nullable JwtKeys cachedFor;
 
   /// Sets up signed tokens from the options of `--auth-token`.
   ///
@@ -67,10 +77,13 @@ final class JwtTokens implements AuthPorts.SignedTokens {
                 .formatted(name, String.join(", ", OPTIONS)));
       }
     }
-    var name = options.getOrDefault("sign-method", "");
-    if (!METHODS.contains(name)) {
+    var names = List.of(options.getOrDefault("sign-method", "").split("\\+", -1));
+    if (!METHODS.containsAll(names)) {
       throw new UsageException(
           "--auth-token needs sign-method=M, where M is one of " + String.join(", ", METHODS));
+    } else if (names.size() > 1 && names.stream().anyMatch(name -> name.startsWith("HS"))) {
+      throw new UsageException(
+          "--auth-token: a method with a secret (HS) cannot be combined with others");
     } else if (!options.containsKey("priv-key") && !options.containsKey("pub-key")) {
       throw new UsageException(
           "--auth-token needs a key: add priv-key=FILE, or pub-key=FILE to verify only");
@@ -82,10 +95,14 @@ final class JwtTokens implements AuthPorts.SignedTokens {
     if ((issuer == null) != (audience == null) || "".equals(issuer) || "".equals(audience)) {
       throw new UsageException("--auth-token needs both issuer=NAME and audience=NAME, or neither");
     }
-    method = JWSAlgorithm.parse(name);
+    var methods = names.stream().map(JWSAlgorithm::parse).toList();
+    method = methods.getFirst();
     ttl = ttl(options.get("ttl"));
-    keys = JwtKeys.read(method, file(options.get("priv-key")), file(options.get("pub-key")));
-    requireWorking();
+    files = new JwtKeyFiles(methods, file(options.get("priv-key")), file(options.get("pub-key")));
+  }
+
+  JwtKeyFiles keyFiles() {
+    return files;
   }
 
   private static @Nullable Path file(@Nullable String name) {
@@ -105,22 +122,14 @@ final class JwtTokens implements AuthPorts.SignedTokens {
         "--auth-token: ttl must be a time of at least 1s, such as 10m, not \"%s\"".formatted(text));
   }
 
-  private void requireWorking() {
-    try {
-      if (!keys.verifier().supportedJWSAlgorithms().contains(method)) {
-        throw new JOSEException("the key is on another curve");
-      } else if (canSign() && check(signed("", 0, 0)) == null) {
-        throw new JOSEException("pub-key does not belong to priv-key");
-      }
-    } catch (JOSEException e) {
-      throw new UsageException(
-          "--auth-token: the keys do not suit the method %s: %s".formatted(method, e.getMessage()));
-    }
+  @Override
+  public boolean hasKey(Bytes key) {
+    return files.keys().accepts(key);
   }
 
   @Override
   public boolean canSign() {
-    return keys.signer() != null;
+    return files.keys().signer() != null;
   }
 
   @Override
@@ -147,13 +156,18 @@ final class JwtTokens implements AuthPorts.SignedTokens {
     var token =
         new SignedJWT(
             new JWSHeader.Builder(method).type(JOSEObjectType.JWT).build(), claims.build());
-    token.sign(requireNonNull(keys.signer()));
+    token.sign(requireNonNull(files.keys().signer()));
     return token.serialize();
   }
 
   @Override
   public AuthPorts.@Nullable Claims verify(String token, long nowMillis) {
-    var known = verified.computeIfAbsent(token, this::check);
+    var keys = files.keys();
+    if (!keys.equals(cachedFor)) {
+      cachedFor = keys;
+      verified.clear();
+    }
+    var known = verified.computeIfAbsent(token, _ -> check(token, keys));
     if (verified.size() > MAX_VERIFIED) {
       verified.pollFirstEntry();
     }
@@ -166,10 +180,11 @@ final class JwtTokens implements AuthPorts.SignedTokens {
 
   /// Checks a token's signature and claims, but does not compare its times with the clock. As in
   /// etcd, a token without `exp` never expires, unless an issuer is set.
-  private @Nullable Verified check(String text) {
+  private @Nullable Verified check(String text, JwtKeys keys) {
     try {
       var token = SignedJWT.parse(text);
-      if (!token.getHeader().getAlgorithm().equals(method) || !token.verify(keys.verifier())) {
+      var key = keys.signerOf(token);
+      if (key == null) {
         return null;
       }
       var claims = token.getJWTClaimsSet();
@@ -187,13 +202,20 @@ final class JwtTokens implements AuthPorts.SignedTokens {
       if (user == null || !isForCluster) {
         return null;
       }
+      var issued = claims.getIssueTime() == null ? from : claims.getIssueTime();
+      boolean isExternal = revision == null || !canSign();
       return new Verified(
           new AuthPorts.Claims(
               user,
               revision == null ? Long.MAX_VALUE : revision,
               Bytes.of(SnapshotFormat.digest().digest(token.getSigningInput())),
-              until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli()),
-          from == null ? Long.MIN_VALUE : from.toInstant().toEpochMilli());
+              key.id(),
+              issued == null ? Long.MIN_VALUE : issued.toInstant().toEpochMilli(),
+              until == null
+                  ? Long.MAX_VALUE
+                  : until.toInstant().toEpochMilli() + (isExternal ? LATE_MILLIS : 0),
+              isExternal),
+          from == null ? Long.MIN_VALUE : from.toInstant().toEpochMilli() - EARLY_MILLIS);
     } catch (ParseException | JOSEException | RuntimeException e) {
       return null; // A client's token must not stop the node, whatever the JWT library throws.
     }

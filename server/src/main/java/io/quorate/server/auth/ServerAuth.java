@@ -4,15 +4,20 @@ import io.quorate.replica.ports.Worker;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.services.auth.AuthPorts;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The [AuthPorts] of a server, configured by its flags.
 public final class ServerAuth {
+  private static final Duration RELOAD_INTERVAL = Duration.ofMillis(500);
+
   private final ServerConfig.Auth config;
   private final @Nullable JwtTokens signedTokens;
   private final @Nullable AuditLog audit;
+  private volatile @Nullable Thread reloader;
 
   /// Reads the keys for tokens, and creates the audit log. Nothing runs yet.
   ///
@@ -47,10 +52,14 @@ public final class ServerAuth {
     return new JwtTokens(options);
   }
 
-  /// Starts the audit log. Call it once.
+  /// Starts the audit log, and the reloading of the keys for tokens. Call it once.
   ///
   /// @param worker hashes passwords
-  public AuthPorts start(Worker worker) {
+  public AuthPorts start(Worker worker, AuthPorts.@Nullable Revocations revocations) {
+    if (signedTokens != null) {
+      reloader =
+          Thread.ofPlatform().daemon().name("quorate-token-keys").start(() -> reload(signedTokens));
+    }
     if (audit != null) {
       audit.start();
     }
@@ -59,11 +68,31 @@ public final class ServerAuth {
         new BcryptPasswords(config.bcryptCost()),
         signedTokens,
         config.tokenTtl().toMillis(),
-        audit == null ? null : new AuthPorts.Audit(audit, config.auditsReads()));
+        audit == null ? null : new AuthPorts.Audit(audit, config.auditsReads()),
+        revocations);
+  }
+
+  private static void reload(JwtTokens tokens) {
+    try {
+      while (true) {
+        Thread.sleep(RELOAD_INTERVAL);
+        tokens.keyFiles().reload();
+      }
+    } catch (InterruptedException e) {
+      // The node is stopping.
+    }
+  }
+
+  /// What is wrong with the present files of the keys for tokens.
+  public Optional<String> warning() {
+    return Optional.ofNullable(signedTokens).flatMap(tokens -> tokens.keyFiles().warning());
   }
 
   /// Writes the rest of the audit log.
   public void close() throws InterruptedException {
+    if (reloader != null) {
+      reloader.interrupt();
+    }
     if (audit != null) {
       audit.close();
     }

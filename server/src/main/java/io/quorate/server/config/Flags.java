@@ -30,6 +30,7 @@ final class Flags {
           "QUORATE_ENDPOINTS",
           "QUORATE_DEFAULT_ENDPOINTS",
           "QUORATE_GROUP",
+          "QUORATE_TOKEN_FILE",
           "ETCD_VERSION");
 
   private static final String OURS = "QUORATE_";

@@ -373,7 +373,7 @@ final class ServerFlags {
           .byDefault("simple")
           .help(
               "type of tokens; OPTIONS:"
-                  + " sign-method=M,priv-key=FILE,pub-key=FILE,ttl=DURATION,issuer=NAME,audience=NAME,user-claim=NAME");
+                  + " sign-method=M[+M],priv-key=FILE,pub-key=FILE,ttl=DURATION,issuer=NAME,audience=NAME,user-claim=NAME");
   static final Flag<Integer> AUTH_TOKEN_TTL =
       flag(
               "auth-token-ttl",

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import io.quorate.api.tls.Revocations;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -75,10 +76,8 @@ public record TlsConfig(
     /// The revocation list of the flag, or else the one beside the CA file, such as `ca.crl` beside
     /// `ca.crt`. The latter need not exist.
     public Optional<File> revocationList() {
-      return revoked.or(() ->
-          trusted.map(ca ->
-              new File(
-                  ca.flag, Path.of(ca.path.toString().replaceFirst("(\\.[^./]*)?$", ".crl")))));
+      return revoked.or(
+          () -> trusted.map(ca -> new File(ca.flag, Revocations.fileBeside(ca.path))));
     }
 
     /// The files that the flags of this side name.

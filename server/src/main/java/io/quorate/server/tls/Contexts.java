@@ -11,6 +11,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.quorate.api.tls.Authorities;
 import io.quorate.api.tls.Certificates;
 import io.quorate.api.tls.KeyAndChain;
+import io.quorate.api.tls.Revocations;
 import io.quorate.api.tls.TlsFile;
 import io.quorate.api.tls.TlsFileException;
 import io.quorate.api.tls.Verifier;
@@ -104,10 +105,11 @@ record Contexts(
 
   /// Builds the TLS contexts of one side (clients or peers) from the content of its files.
   ///
+  /// @param known receives the revocations in the files
   /// @throws UsageException if the files or the settings are not usable
-  static Contexts of(TlsConfig config, TlsConfig.Side side, Contents contents) {
+  static Contexts of(TlsConfig config, TlsConfig.Side side, Contents contents, Revocations known) {
     try {
-      return build(config, side, contents);
+      return build(config, side, contents, known);
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       throw new UsageException(
           "cannot use the certificates of --%scert-file and its related flags: %s"
@@ -115,7 +117,8 @@ record Contexts(
     }
   }
 
-  private static Contexts build(TlsConfig config, TlsConfig.Side side, Contents contents)
+  private static Contexts build(
+      TlsConfig config, TlsConfig.Side side, Contents contents, Revocations known)
       throws GeneralSecurityException, IOException {
     var serving = side.serving().map(contents::keyAndChain);
     var separate = side.dialing().map(contents::keyAndChain);
@@ -138,7 +141,7 @@ record Contexts(
     // Without a configured CA, a connecting node trusts the CAs of the JDK, unless the nodes use
     // self-signed certificates.
     boolean verifies = !trusted.isEmpty() || (side.isForPeers() && !side.selfSigned());
-    var check = verifies ? verifier(side, trusted, revoked) : null;
+    var check = verifies ? verifier(side, trusted, revoked, known) : null;
 
     SslContext server = null;
     if (serving.isPresent()) {
@@ -161,13 +164,14 @@ record Contexts(
   }
 
   private static Verifier verifier(
-      TlsConfig.Side side, List<X509Certificate> trusted, List<X509CRL> revoked)
+      TlsConfig.Side side, List<X509Certificate> trusted, List<X509CRL> revoked, Revocations known)
       throws GeneralSecurityException {
     var advice =
         "check --%strusted-ca-file, and that the certificate comes with its chain"
             .formatted(side.prefix());
-    return new Verifier(
-        new Authorities(trusted, advice), revoked, side.allowedNames(), side.allowedHosts());
+    var authorities = new Authorities(trusted, advice);
+    known.add(revoked, authorities);
+    return new Verifier(authorities, revoked, known, side.allowedNames(), side.allowedHosts());
   }
 
   private static SslContextBuilder dialer(Optional<KeyAndChain> own, @Nullable Verifier check) {

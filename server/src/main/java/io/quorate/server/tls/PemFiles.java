@@ -3,8 +3,10 @@ package io.quorate.server.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.tls.KeyAndChain;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -58,14 +60,19 @@ public final class PemFiles {
 
   /// Replaces the file of a revocation list atomically, because nodes may read it at any time.
   public static void replace(X509CRL list, Path file) throws IOException {
-    var unfinished = file.resolveSibling(file.getFileName() + ".new");
     try {
-      Files.deleteIfExists(unfinished);
-      create(unfinished, block("X509 CRL", list.getEncoded()));
+      replace(file, block("X509 CRL", list.getEncoded()));
     } catch (CRLException e) {
       throw new IOException(e);
     }
+  }
+
+  static void replace(Path file, String text) throws IOException {
+    var unfinished = file.resolveSibling(file.getFileName() + ".new");
+    Files.deleteIfExists(unfinished);
+    create(unfinished, text);
     Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+    Directories.force(requireNonNull(file.toAbsolutePath().getParent()));
   }
 
   private static void create(Path file, String text, FileAttribute<?>... attributes)

@@ -3,12 +3,16 @@ package io.quorate.server.tls;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.FileDisk;
+import io.quorate.services.auth.AuthPorts;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +22,7 @@ public final class Tls {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
 
+  private final KnownRevocations revocations;
   private final TlsSide clients;
   private final TlsSide peers;
   private final Thread watcher =
@@ -25,6 +30,11 @@ public final class Tls {
 
   /// The warnings about expiring certificates that have already been logged.
   private final Set<String> logged = new HashSet<>();
+
+  private final QuietLog log = new QuietLog(LOG);
+
+  /// The number of revocations against which the open connections were last checked.
+  private int enforced;
 
   /// Reads the TLS files, and makes the self-signed certificates that the configuration asks for.
   ///
@@ -42,18 +52,23 @@ public final class Tls {
             config.urls().listenHttp(),
             config.urls().listenMetrics(),
             config.zooKeeper().endpoints().stream().filter(Endpoint::isTls).toList());
-    clients = new TlsSide(tls, SelfSigned.complete(tls.client(), config, clientUrls));
+    revocations = new KnownRevocations(config.dataDir());
+    clients =
+        new TlsSide(
+            tls, SelfSigned.complete(tls.client(), config, clientUrls), revocations.ofClients);
     peers =
         new TlsSide(
             tls,
             SelfSigned.complete(
-                tls.peer(), config, List.of(ownPeerUrls, config.urls().listenPeer())));
+                tls.peer(), config, List.of(ownPeerUrls, config.urls().listenPeer())),
+            revocations.ofPeers);
   }
 
   /// Starts the thread that watches the TLS files for changes, if the node has any TLS files.
   public void start() {
     if (clients.hasFiles() || peers.hasFiles()) {
       logExpiries();
+      enforceRevocations();
       watcher.start();
     }
   }
@@ -65,6 +80,7 @@ public final class Tls {
         for (var side : List.of(clients, peers)) {
           reload(side);
         }
+        enforceRevocations();
         // A client with an expired certificate is disconnected, because the certificate is its
         // login. Links between nodes stay open, to keep the quorum.
         clients.closeExpired();
@@ -85,6 +101,26 @@ public final class Tls {
     } catch (RuntimeException e) {
       LOG.warn("cannot reload the TLS files", e);
     }
+  }
+
+  /// Closes the connections that new revocations concern, which may have come from another node,
+  /// and saves these revocations.
+  private void enforceRevocations() {
+    if (revocations.size() > enforced) {
+      enforced = revocations.size();
+      clients.closeRevoked();
+      peers.closeRevoked();
+    }
+    try {
+      revocations.save();
+    } catch (IOException e) {
+      log.warn("cannot save the revoked certificates in the data directory: " + FileDisk.reason(e));
+    }
+  }
+
+  /// The revocations that this node shares with the cluster; null if it has no TLS files.
+  public AuthPorts.@Nullable Revocations revocations() {
+    return clients.hasFiles() || peers.hasFiles() ? revocations : null;
   }
 
   private void logExpiries() {

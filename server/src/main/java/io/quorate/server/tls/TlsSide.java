@@ -7,6 +7,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslProvider;
+import io.quorate.api.tls.Revocations;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.TlsConfig;
 import io.quorate.server.config.UsageException;
@@ -39,6 +40,7 @@ public final class TlsSide {
 
   private final TlsConfig config;
   private final TlsConfig.Side side;
+  private final Revocations revocations;
   private final QuietLog log = new QuietLog(LOG);
   private final Set<Secured> open = ConcurrentHashMap.newKeySet();
 
@@ -61,7 +63,8 @@ public final class TlsSide {
   /// Creates the TLS state for clients or for peers, and loads its files if it has any.
   ///
   /// @throws UsageException if a file is not usable
-  TlsSide(TlsConfig config, TlsConfig.Side side) {
+  TlsSide(TlsConfig config, TlsConfig.Side side, Revocations revocations) {
+    this.revocations = revocations;
     this.config = config;
     this.side = side;
     handshakes =
@@ -77,7 +80,7 @@ public final class TlsSide {
                 .factory());
     if (hasFiles()) {
       seen = Contexts.Contents.read(side);
-      var first = Contexts.of(config, side, seen);
+      var first = Contexts.of(config, side, seen, revocations);
       current = first;
       inUse = seen;
       LOG.info(
@@ -115,7 +118,7 @@ public final class TlsSide {
   Contexts current() {
     var contexts = current;
     if (contexts == null) {
-      contexts = Contexts.of(config, side, Contexts.Contents.read(side));
+      contexts = Contexts.of(config, side, Contexts.Contents.read(side), revocations);
       current = contexts;
     }
     return contexts;
@@ -214,7 +217,7 @@ public final class TlsSide {
   }
 
   /// Fails if a file in use has disappeared. The revocation list beside a CA is optional, but its
-  /// loss must not undo revocations.
+  /// loss is a mistake that the operator should hear of.
   private void requireAllInUse(Contexts.Contents contents) {
     for (var file : inUse.files().keySet()) {
       if (!contents.files().containsKey(file)) {
@@ -238,7 +241,7 @@ public final class TlsSide {
   }
 
   private void use(Contexts.Contents contents) {
-    var next = Contexts.of(config, side, contents);
+    var next = Contexts.of(config, side, contents, revocations);
     for (var expiry : next.expiries()) {
       if (expiry.isOver() && !current().expiries().contains(expiry)) {
         throw new UsageException(expiry.warning().orElseThrow());
@@ -247,7 +250,13 @@ public final class TlsSide {
     current = next;
     inUse = contents;
     LOG.info("reloaded the TLS files for {}", others());
-    var check = next.check();
+    closeRevoked();
+  }
+
+  /// Closes the connections whose certificates are revoked.
+  void closeRevoked() {
+    var contexts = current;
+    var check = contexts == null ? null : contexts.check();
     if (check != null) {
       open.forEach(connection -> connection.closeIfRevoked(check));
     }

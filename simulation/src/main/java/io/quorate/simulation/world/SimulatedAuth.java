@@ -10,7 +10,7 @@ public final class SimulatedAuth implements AuthPorts.Passwords {
   private SimulatedAuth() {}
 
   static AuthPorts on(SimulatedHost host) {
-    return new AuthPorts(host.reader(), new SimulatedAuth(), null, TOKEN_TTL_MILLIS, null);
+    return new AuthPorts(host.reader(), new SimulatedAuth(), null, TOKEN_TTL_MILLIS, null, null);
   }
 
   @Override

@@ -150,7 +150,8 @@ class CertificatesIT {
             return Optional.of(String.valueOf(e.getMessage()));
           }
         },
-        DIALS);
+        DIALS,
+        HAS_REVOCATION_LIST);
   }
 
   @Test
@@ -170,7 +171,7 @@ class CertificatesIT {
           assertThat(ran.out()).containsPattern(url + " +(healthy|failed)");
           return ran.err().lines().filter(Pattern.compile(url + "\\b").asPredicate()).findFirst();
         };
-    judge("command", command, DIALS);
+    judge("command", command, DIALS, HAS_REVOCATION_LIST);
   }
 
   /// etcd has other messages, so only its verdicts are compared. It gets no revocation list.

@@ -26,6 +26,8 @@ import io.quorate.server.net.FreePorts;
 import io.quorate.server.tls.PeerGuard;
 import io.quorate.server.tls.Tls;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +60,7 @@ final class NodeEnds implements AutoCloseable {
     all.add("--listen-client-urls=https://127.0.0.1:" + clientPort);
     all.add("--advertise-client-urls=https://127.0.0.1:" + clientPort);
     all.add("--listen-peer-urls=https://127.0.0.1:" + peerPort);
+    all.add("--data-dir=" + Files.createTempDirectory(Path.of("target"), "node-ends"));
     var config = ServerConfig.parse(all, Map.of());
     log.setAdditive(false);
     tls = new Tls(config);

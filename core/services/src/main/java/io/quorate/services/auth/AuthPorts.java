@@ -2,7 +2,9 @@ package io.quorate.services.auth;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.ports.Worker;
+import java.util.Collection;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The cryptography and the audit log of a node.
@@ -11,12 +13,23 @@ import org.jspecify.annotations.Nullable;
 /// @param signedTokens null if logins get random tokens, which the cluster stores
 /// @param tokenTtlMillis how long an unused random token lasts
 /// @param audit null if there is no audit log
+/// @param revocations null if the node verifies no certificates
 public record AuthPorts(
     Worker worker,
     Passwords passwords,
     @Nullable SignedTokens signedTokens,
     long tokenTtlMillis,
-    @Nullable Audit audit) {
+    @Nullable Audit audit,
+    @Nullable Revocations revocations) {
+
+  /// The revoked certificates that this node knows, as lines of text. The set only grows.
+  public interface Revocations {
+    int size();
+
+    Stream<String> lines();
+
+    void addAll(Collection<String> lines);
+  }
 
   /// The audit log.
   ///
@@ -47,6 +60,9 @@ public record AuthPorts(
     ///
     /// @return null if the token is not valid
     @Nullable Claims verify(String token, long nowMillis);
+
+    /// Whether the node still accepts the key that [Claims#key] names.
+    boolean hasKey(Bytes key);
   }
 
   /// The claims that a signed token carries.
@@ -56,7 +72,19 @@ public record AuthPorts(
   ///   token
   /// @param hash identifies the token. It leaves out the signature, because a client can give a
   ///   signature another valid form
-  public record Claims(String user, long revision, Bytes hash, long expiresMillis) {}
+  /// @param key identifies the key that has verified the token
+  /// @param issuedMillis [Long#MIN_VALUE] if the token does not tell
+  /// @param expiresMillis the time from which nodes refuse the token
+  /// @param isExternal whether another service has issued the token. Its streams then end when it
+  ///   expires
+  public record Claims(
+      String user,
+      long revision,
+      Bytes hash,
+      Bytes key,
+      long issuedMillis,
+      long expiresMillis,
+      boolean isExternal) {}
 
   /// One line of the audit log. It has no value, password or token.
   ///

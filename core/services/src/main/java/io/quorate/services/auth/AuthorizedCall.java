@@ -158,6 +158,18 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     }
   }
 
+  /// Ends a waiting read, or a wait for a lock. Any other write runs to its end, because its client
+  /// would take the refusal for proof that it had no effect, and would repeat it.
+  @Override
+  public void endIfLapsed() {
+    if (caller.hasLapsed()
+        && demand().answer() != Demand.Answer.UNCHECKED
+        && (!method.isTimed()
+            || demand().uses().stream().allMatch(use -> use.written().isEmpty()))) {
+      refuse(method.errorOf(Failure.INVALID_TOKEN));
+    }
+  }
+
   // The methods below receive the service's answer, and pass it on to the client.
 
   @Override

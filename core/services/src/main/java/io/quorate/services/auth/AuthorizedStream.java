@@ -291,7 +291,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   private boolean maySend() {
     var minVersions = authorizer.minVersions();
     return allowedIn >= minVersions.policy().versionOf(caller.home())
-        && !minVersions.isBehind(caller.home());
+        && !minVersions.isBehind(caller.home())
+        && !caller.hasLapsed();
   }
 
   @Override
@@ -317,6 +318,13 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     }
   }
 
+  @Override
+  public void endIfLapsed() {
+    if (caller.hasLapsed()) {
+      deny(Failure.INVALID_TOKEN);
+    }
+  }
+
   /// Checks the stream against the newest policy. The check begins in a later turn of the loop,
   /// because a failure would close watchers while their hub iterates over them.
   private void catchUp() {
@@ -333,6 +341,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   }
 
   private void resume() {
+    endIfLapsed();
     if (isOver) {
       return;
     }
@@ -379,8 +388,14 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     }
 
     /// Whether responses may be sent at once. If not, the stream resumes when the policy has
-    /// changed, or when this node has caught up with `default`.
+    /// changed, or when this node has caught up with `default`. If its token has lapsed, it ends
+    /// instead.
     private boolean isOpen() {
+      if (caller.hasLapsed()) {
+        // The stream ends in a later turn, because the watch hub may be iterating over its
+        // watchers.
+        authorizer.later(AuthorizedStream.this::endIfLapsed);
+      }
       if (authorizer.minVersions().isBehind(caller.home())) {
         catchUp();
       }

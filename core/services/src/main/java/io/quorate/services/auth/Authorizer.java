@@ -37,6 +37,8 @@ public final class Authorizer {
   public static final List<MethodTable<?>> TABLES =
       List.of(AuthService.METHODS, LoginService.METHODS, PermissionService.METHODS);
 
+  private static final long TOKEN_CHECK_NANOS = 1_000_000_000;
+
   private final Node<Outcome> node;
   private final ServedGroup served;
   private final MinPolicyVersions minVersions;
@@ -61,6 +63,9 @@ public final class Authorizer {
 
     /// Tells this call that some token, which need not be its own, has been logged out.
     void onLogout();
+
+    /// Ends this call if its token [has lapsed][Logins#hasLapsed].
+    void endIfLapsed();
   }
 
   /// Creates the authorizer, and also registers the methods of etcd's `Auth` service.
@@ -98,6 +103,17 @@ public final class Authorizer {
     logins.onLogout(() -> List.copyOf(lasting).forEach(Lasting::onLogout));
     this.audit = ports.audit();
     minVersions.onPolicyChange(() -> List.copyOf(lasting).forEach(Lasting::onPolicyChange));
+    if (ports.signedTokens() != null) {
+      checkTokens();
+    }
+    if (ports.revocations() != null) {
+      SharedRevocations.start(served, ports.revocations());
+    }
+  }
+
+  private void checkTokens() {
+    List.copyOf(lasting).forEach(Lasting::endIfLapsed);
+    node.after(TOKEN_CHECK_NANOS, this::checkTokens);
   }
 
   /// Wraps the methods, so that only callers with the required rights reach them.

@@ -23,7 +23,6 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.Permit;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.Rights;
-import io.quorate.store.cluster.users.Token;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
@@ -48,11 +47,9 @@ final class CheckedCaller implements Caller {
 
   private Permit permit = Permit.ANONYMOUS;
 
-  /// The token's user as it was when the token was first accepted. It is kept because a call
-  /// continues even if its token expires later.
-  private @Nullable User loggedIn;
-
-  private @Nullable Token acceptedToken;
+  /// The token and its user as they were when the token was first accepted. They are kept because a
+  /// call may continue after its token has expired.
+  private Logins.@Nullable Login loggedIn;
 
   /// The user's home group (the group of its tenant), as of the last check that found the user.
   private int home = User.NO_HOME;
@@ -177,7 +174,12 @@ final class CheckedCaller implements Caller {
 
   /// Whether the token that was accepted earlier has been logged out since.
   boolean isLoggedOut() {
-    return acceptedToken != null && logins.isLoggedOut(acceptedToken);
+    return loggedIn != null && logins.isLoggedOut(loggedIn.token());
+  }
+
+  /// Whether the token that was accepted earlier has lapsed since: see [Logins#hasLapsed].
+  boolean hasLapsed() {
+    return loggedIn != null && logins.hasLapsed(loggedIn);
   }
 
   /// Whether this call has presented a token that an earlier check accepted.
@@ -204,7 +206,7 @@ final class CheckedCaller implements Caller {
 
   /// The user whom the credentials name; null if this node knows none.
   @Nullable User claimedUser() {
-    return loggedIn != null ? loggedIn : logins.userOf(credentials);
+    return loggedIn != null ? loggedIn.user() : logins.userOf(credentials);
   }
 
   @Override
@@ -358,8 +360,8 @@ final class CheckedCaller implements Caller {
   /// Checks that the token is valid, and sets `name` to its user.
   private @Nullable Failure checkToken(Policy policy, String token, Demand demand) {
     if (loggedIn != null) {
-      var present = policy.user(loggedIn.name());
-      return present != null && present.continues(loggedIn) && !isLoggedOut()
+      var present = policy.user(loggedIn.user().name());
+      return present != null && present.continues(loggedIn.user()) && !isLoggedOut()
           ? null
           : Failure.INVALID_TOKEN;
     }
@@ -371,8 +373,7 @@ final class CheckedCaller implements Caller {
     if (login.isOld() && demand.hasKeys()) {
       return Failure.OLD_TOKEN;
     }
-    loggedIn = login.user();
-    acceptedToken = login.token();
+    loggedIn = login;
     return null;
   }
 

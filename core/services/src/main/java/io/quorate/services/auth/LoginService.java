@@ -8,7 +8,6 @@ import io.quorate.api.quorate.LogOutRequest;
 import io.quorate.api.quorate.LogOutResponse;
 import io.quorate.api.quorate.UsersGrpc;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.node.requests.Countdown;
 import io.quorate.services.forwarding.Forwarder;
@@ -39,6 +38,10 @@ final class LoginService {
               .unary(LoginService::authenticate),
           ApiMethod.of(UsersGrpc.getLogOutMethod(), Scope.CLUSTER, _ -> Demand.ANY_USER)
               .unary(LoginService::logOut));
+
+  /// How long a logout is remembered after its token has expired, because the clock of another node
+  /// may be behind.
+  private static final long LOGOUT_MARGIN_MILLIS = 60_000;
 
   private final ServedGroup served;
   private final Logins logins;
@@ -153,10 +156,9 @@ final class LoginService {
           Failure.INVALID_REQUEST, "quorate: this call has no token that a logout could end");
     } else if (login == null) {
       reply.fail(Failure.INVALID_TOKEN);
-    } else if (!FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())) {
-      reply.fail(Failure.LOGOUT_NOT_READY);
     } else {
-      var logout = new Token.Logout(login.token(), served.node().wallMillis());
+      var logout =
+          new Token.Logout(login.token(), served.node().wallMillis() - LOGOUT_MARGIN_MILLIS);
       served.propose(
           Caller.NODE,
           Command.of(UserCommands.LOG_OUT, Token.Logout.CODEC.encode(logout)),

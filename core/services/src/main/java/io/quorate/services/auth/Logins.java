@@ -3,6 +3,7 @@ package io.quorate.services.auth;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
@@ -22,6 +23,7 @@ import java.util.HexFormat;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Issues tokens, and finds the user of a token.
@@ -33,7 +35,8 @@ final class Logins {
   /// @param isOld whether the token is a signed one from before the last change of the policy. It
   ///   is always false for a tenant's user, so that one tenant's changes cannot invalidate the
   ///   tokens of another
-  record Login(User user, Token token, boolean isOld) {}
+  /// @param claims null for a random token
+  record Login(User user, Token token, boolean isOld, AuthPorts.@Nullable Claims claims) {}
 
   private final Node<Outcome> node;
   private final ServedGroup served;
@@ -112,9 +115,38 @@ final class Logins {
     if (claims == null || user == null || claims.revision() <= user.passwordVersion()) {
       return null;
     }
+    if (claims.revision() == Long.MAX_VALUE
+        && policy().former().predates(claims.issuedMillis(), user.name())) {
+      return null;
+    }
     var token = new Token(claims.hash(), user.name(), claims.expiresMillis());
     boolean isOld = !user.hasHome() && claims.revision() < policy().revision();
-    return isLoggedOut(token) ? null : new Login(user, token, isOld);
+    return isLoggedOut(token) ? null : new Login(user, token, isOld, claims);
+  }
+
+  /// Whether the streams of a signed token must end, because its key was withdrawn, or because it
+  /// is from another service and has expired. Expiry ends no stream of the cluster's own tokens,
+  /// because etcd's clients would not resume it.
+  boolean hasLapsed(Login login) {
+    var claims = login.claims;
+    return claims != null
+        && ((claims.isExternal() && node.wallMillis() >= claims.expiresMillis())
+            || !requireNonNull(ports.signedTokens()).hasKey(claims.key()));
+  }
+
+  /// Passes the value for [io.quorate.store.cluster.users.PolicyChange.AddUser#startMillis] to
+  /// `then`. Tokens state their time in whole seconds. So the successor of a deleted user waits for
+  /// the next second, which separates its tokens from those of its predecessor.
+  static void whenUserMayStart(ServedGroup served, String name, LongConsumer then) {
+    long now = served.node().wallMillis();
+    long second = now - now % 1_000;
+    if (!FeatureLevel.REVOCATIONS.isReachedAt(served.store().featureLevel())) {
+      then.accept(0);
+    } else if (served.store().policy().former().contains(name)) {
+      served.node().after((second + 1_000 - now) * 1_000_000, () -> then.accept(second + 1_000));
+    } else {
+      then.accept(second);
+    }
   }
 
   boolean isLoggedOut(Token token) {
@@ -147,7 +179,7 @@ final class Logins {
     if (left < ports.tokenTtlMillis() / 2) {
       extend(token);
     }
-    return new Login(requireNonNull(policy().user(token.user())), token, false);
+    return new Login(requireNonNull(policy().user(token.user())), token, false, null);
   }
 
   /// Extends the lifetime of a token in the background. The client's call does not wait for that.

@@ -3,6 +3,7 @@ package io.quorate.client.shell;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -14,12 +15,16 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.connection.ClientMark;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.tls.Certificates;
 import io.quorate.client.core.CallError;
+import io.quorate.client.core.Loop;
 import io.quorate.client.core.Transport;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -42,6 +47,9 @@ public final class GrpcTransport implements Transport {
   private static final Metadata.Key<String> REASON =
       Metadata.Key.of(Headers.REASON, Metadata.ASCII_STRING_MARSHALLER);
 
+  /// The interval at which the certificates of connected nodes are checked for a revocation.
+  private static final long REVOCATION_CHECK = 2 * Loop.SECOND;
+
   private final NettyLoop loop;
   private final Executor lookups;
   private final boolean sharesStreams;
@@ -61,6 +69,9 @@ public final class GrpcTransport implements Transport {
   /// loop accesses this set.
   private final Set<GrpcConnection> dialling = new HashSet<>();
 
+  /// The certificates that the node of each open channel has shown.
+  private final Map<ManagedChannel, List<X509Certificate>> shown = new ConcurrentHashMap<>();
+
   /// Creates the gRPC transport of a client.
   ///
   /// @param lookups the executor that resolves host names and reads files
@@ -74,6 +85,24 @@ public final class GrpcTransport implements Transport {
     // Building a channel here loads gRPC's classes now, so that loading them does not count against
     // the deadline of a call. This channel never connects.
     channel("localhost").build().shutdown();
+    if (tls != null && tls.settings().authorities() != null) {
+      checkRevocationsLater(tls);
+    }
+  }
+
+  private void checkRevocationsLater(Tls files) {
+    loop.after(REVOCATION_CHECK, () -> lookups.execute(() -> checkRevocations(files)));
+  }
+
+  /// Breaks the connections to nodes that have been revoked since the handshake.
+  private void checkRevocations(Tls files) {
+    var check = shown.isEmpty() ? null : files.current().check();
+    shown.forEach((channel, certificates) -> {
+      if (check != null && check.revocation(certificates).isPresent()) {
+        channel.shutdownNow();
+      }
+    });
+    loop.execute(() -> checkRevocationsLater(files));
   }
 
   private NettyChannelBuilder channel(String address) {
@@ -100,6 +129,7 @@ public final class GrpcTransport implements Transport {
   @Override
   public Connection connect(String address, Runnable onReady, Consumer<CallError> onFailure) {
     channels.removeIf(ManagedChannel::isTerminated);
+    shown.keySet().retainAll(channels);
     var connection = new GrpcConnection(address, onReady, onFailure);
     if (Addresses.usesTls(address)) {
       lookups.execute(connection::prepareTls);
@@ -307,9 +337,15 @@ public final class GrpcTransport implements Transport {
         MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
       var headers = new Metadata();
       metadata.forEach((name, value) -> headers.put(key(name), value));
-      var call = Objects.requireNonNull(channel).newCall(method, CallOptions.DEFAULT);
+      var used = Objects.requireNonNull(channel);
+      var call = used.newCall(method, CallOptions.DEFAULT);
       call.start(
           new ClientCall.Listener<>() {
+            @Override
+            public void onHeaders(Metadata received) {
+              noteCertificates(used, call);
+            }
+
             @Override
             public void onMessage(A response) {
               loop.execute(() -> receiver.onResponse(response));
@@ -317,6 +353,7 @@ public final class GrpcTransport implements Transport {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
+              noteCertificates(used, call);
               if (Failures.isUnprocessed(status, method.getType().clientSendsOneMessage())) {
                 trailers.put(key(UNPROCESSED), "true");
               }
@@ -340,6 +377,14 @@ public final class GrpcTransport implements Transport {
       if (channel != null) {
         channel.shutdown();
       }
+    }
+  }
+
+  /// Remembers the certificates of a channel's node, which gRPC reveals only to a call.
+  private void noteCertificates(ManagedChannel channel, ClientCall<?, ?> call) {
+    var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    if (session != null) {
+      shown.computeIfAbsent(channel, unknown -> Certificates.chainOf(session));
     }
   }
 

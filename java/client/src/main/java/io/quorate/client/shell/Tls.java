@@ -8,11 +8,13 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.quorate.api.tls.Authorities;
 import io.quorate.api.tls.KeyAndChain;
+import io.quorate.api.tls.Revocations;
 import io.quorate.api.tls.TlsFile;
 import io.quorate.api.tls.TlsFileException;
 import io.quorate.api.tls.Verifier;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -25,14 +27,20 @@ import org.jspecify.annotations.Nullable;
 /// jar does not include BoringSSL, and so uses the JDK's TLS engine.
 public final class Tls {
   private record Files(
-      @Nullable TlsFile authorities, @Nullable TlsFile certificate, @Nullable TlsFile key) {}
+      @Nullable TlsFile authorities,
+      @Nullable TlsFile revoked,
+      @Nullable TlsFile certificate,
+      @Nullable TlsFile key) {}
 
   /// A Netty TLS context, with the engine and the certificate that it uses.
   ///
   /// @param own the client's certificate; null if it has none
-  record Context(SslContext ssl, boolean isNative, @Nullable X509Certificate own) {}
+  /// @param check null if any certificate of a node is accepted
+  record Context(
+      SslContext ssl, boolean isNative, @Nullable X509Certificate own, @Nullable Verifier check) {}
 
   private final TlsSettings settings;
+  private final Revocations revocations = new Revocations();
   private Files files;
   private Context context;
   private boolean needsJdk;
@@ -50,25 +58,39 @@ public final class Tls {
   private static Files read(TlsSettings settings) {
     return new Files(
         Optional.ofNullable(settings.authorities()).map(TlsFile::read).orElse(null),
+        readRevoked(settings),
         Optional.ofNullable(settings.certificate()).map(TlsFile::read).orElse(null),
         Optional.ofNullable(settings.key()).map(TlsFile::read).orElse(null));
+  }
+
+  private static @Nullable TlsFile readRevoked(TlsSettings settings) {
+    return Optional.ofNullable(settings.skipsVerification() ? null : settings.authorities())
+        .map(Revocations::fileBeside)
+        .filter(file -> file.toFile().exists())
+        .map(TlsFile::read)
+        .orElse(null);
   }
 
   /// Reads the TLS files again, and returns the context for a new connection. Must not be called on
   /// the client's loop.
   synchronized Context current() {
     try {
-      var now = read(settings);
-      if (!now.equals(files) || (needsJdk && context.isNative)) {
-        context = build(now);
-        files = now;
-      }
+      // The revocation list comes first, because it must not wait until the other files are valid.
+      use(new Files(files.authorities, readRevoked(settings), files.certificate, files.key));
+      use(read(settings));
     } catch (TlsFileException e) {
       // The TLS files may be in the middle of being renewed, so the last valid certificates and key
       // stay in use.
       context = needsJdk && context.isNative ? build(files) : context;
     }
     return context;
+  }
+
+  private void use(Files now) {
+    if (!now.equals(files) || (needsJdk && context.isNative)) {
+      context = build(now);
+      files = now;
+    }
   }
 
   /// Returns a TLS context for connections that are made outside the client. It uses the JDK's
@@ -98,6 +120,7 @@ public final class Tls {
         GrpcSslContexts.configure(
             SslContextBuilder.forClient(), isNative ? SslProvider.OPENSSL : SslProvider.JDK);
     try {
+      Verifier check = null;
       if (settings.skipsVerification()) {
         builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
       } else {
@@ -106,12 +129,16 @@ public final class Tls {
                 ? "name the file of that CA"
                 : "check %s, and that the certificate comes with its chain"
                     .formatted(from.authorities);
-        builder.trustManager(new Verifier(new Authorities(authorities, advice)));
+        var trusted = new Authorities(authorities, advice);
+        List<X509CRL> lists = from.revoked == null ? List.of() : from.revoked.revocationLists();
+        revocations.add(lists, trusted);
+        check = new Verifier(trusted, lists, revocations, List.of(), List.of());
+        builder.trustManager(check);
       }
       if (own != null) {
         builder.keyManager(own.key(), own.chain());
       }
-      return new Context(builder.build(), isNative, own == null ? null : own.certificate());
+      return new Context(builder.build(), isNative, own == null ? null : own.certificate(), check);
     } catch (IOException | GeneralSecurityException e) {
       throw new TlsFileException("cannot set up TLS: " + e.getMessage());
     }
