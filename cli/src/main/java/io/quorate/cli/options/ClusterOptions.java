@@ -7,6 +7,7 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.move.calls.Side;
+import io.quorate.move.ports.MoveException;
 import io.quorate.server.config.Misspellings;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.cluster.directory.GroupEntry;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -153,6 +155,7 @@ public final class ClusterOptions {
             "QUORATE_ENDPOINTS",
             "QUORATE_DEFAULT_ENDPOINTS",
             "QUORATE_GROUP",
+            SecurityOptions.TOKEN_FILE,
             "ETCDCTL_ENDPOINTS",
             "ETCDCTL_CACERT",
             "ETCDCTL_CERT",
@@ -214,11 +217,27 @@ public final class ClusterOptions {
   public Access access() {
     var given = givenEndpoints();
     var user = security.user(System.getenv());
+    var tokens = security.tokens(System.getenv());
+    var logins = new ArrayList<Side.Login>();
+    if (user != null) {
+      logins.add(new Side.Login(user.name(), user.password()));
+    } else if (tokens != null) {
+      logins.add(new Side.Login("", "", () -> nextToken(tokens)));
+    }
     return new Access(
         given.isEmpty() ? defaultEndpoints() : given,
         security.tls(System.getenv()),
-        user == null ? List.of() : List.of(new Side.Login(user.name(), user.password())),
+        logins,
         timeout());
+  }
+
+  private static String nextToken(Supplier<String> tokens) {
+    try {
+      return tokens.get();
+    } catch (IllegalArgumentException e) {
+      // The file may be in the middle of its renewal.
+      throw MoveException.passing(String.valueOf(e.getMessage()));
+    }
   }
 
   /// Whether the command logs in with a password.

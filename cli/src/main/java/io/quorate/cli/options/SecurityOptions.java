@@ -3,11 +3,14 @@ package io.quorate.cli.options;
 import io.quorate.cli.output.Terminal;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.shell.TlsSettings;
+import io.quorate.client.shell.Tokens;
 import io.quorate.server.config.FilePath;
 import io.quorate.server.config.UsageException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -15,6 +18,7 @@ import picocli.CommandLine.Option;
 /// environment variable.
 public final class SecurityOptions {
   public static final String INSECURE = "--insecure-skip-tls-verify";
+  static final String TOKEN_FILE = "QUORATE_TOKEN_FILE";
 
   @Option(
       names = "--cacert",
@@ -49,9 +53,21 @@ public final class SecurityOptions {
       description = "The user's password (default: ETCDCTL_PASSWORD, else a prompt).")
   @Nullable String password;
 
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description =
+          "A file with a token to send in place of a login. It is read again when the token expires"
+              + " (default: "
+              + TOKEN_FILE
+              + ").")
+  @Nullable String tokenFile;
+
   /// The password from the prompt. It is kept, because a command may connect twice but should ask
   /// only once.
   private @Nullable String typedPassword;
+
+  private @Nullable Supplier<String> tokens;
 
   record User(String name, String password) {}
 
@@ -64,6 +80,34 @@ public final class SecurityOptions {
     if (login != null) {
       client.user(login.name, login.password);
     }
+    var tokens = tokens(environment);
+    if (tokens != null) {
+      client.tokenSupplier(tokens);
+    }
+  }
+
+  /// Returns the reader of the token file; null if the command has none, or `--user` overrides it.
+  @Nullable Supplier<String> tokens(Map<String, String> environment) {
+    var file = tokenFile(environment);
+    if (file != null && tokens == null) {
+      try {
+        var first = Tokens.read(file);
+        // A pipe, as in --token-file <(…), can be read only once.
+        tokens = Files.isRegularFile(file) ? () -> Tokens.read(file) : () -> first;
+      } catch (IllegalArgumentException e) {
+        throw new UsageException("--token-file: " + e.getMessage());
+      }
+    }
+    return tokens;
+  }
+
+  private @Nullable Path tokenFile(Map<String, String> environment) {
+    if (tokenFile != null && user != null) {
+      throw new UsageException("--token-file takes the place of --user: use only one of them");
+    }
+    return user != null
+        ? null
+        : file(tokenFile != null ? tokenFile : environment.getOrDefault(TOKEN_FILE, ""));
   }
 
   void applyTlsTo(ClientBuilder client, Map<String, String> environment) {
@@ -119,7 +163,7 @@ public final class SecurityOptions {
   ///
   /// @return null if no user is named
   @Nullable User user(Map<String, String> environment) {
-    var name = given(user, "USER", environment);
+    var name = tokenFile(environment) == null ? given(user, "USER", environment) : "";
     var secret = given(password, "PASSWORD", environment);
     if (name.isEmpty()) {
       if (password != null && !password.isEmpty()) {

@@ -1,14 +1,22 @@
 package io.quorate.cli.options;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.Main;
 import io.quorate.cli.options.SecurityOptions.User;
 import io.quorate.client.QuorateClient;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class SecurityOptionsTest {
@@ -35,6 +43,28 @@ class SecurityOptionsTest {
     assertThat(options("--user=a").user(variables)).isEqualTo(new User("a", "z"));
     assertThat(options("--user=a:b").user(variables)).isEqualTo(new User("a", "b"));
     assertThat(options("--user=").user(variables)).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void tokenFileIsReadAgainAndTakesThePlaceOfAUser(String encoding, @TempDir Path folder)
+      throws IOException {
+    var file =
+        Files.writeString(folder.resolve("token"), "\uFEFFfirst\r\n", Charset.forName(encoding));
+    var variables = Map.of("QUORATE_TOKEN_FILE", file.toString(), "ETCDCTL_USER", "x:y");
+    var tokens = requireNonNull(options().tokens(variables));
+    assertThat(tokens.get()).isEqualTo("first");
+    Files.writeString(file, "second");
+    assertThat(tokens.get()).isEqualTo("second");
+    assertThat(options().user(variables)).isNull();
+    assertThat(options("--user=a:b").tokens(variables)).isNull();
+
+    assertThatThrownBy(() -> addresses(variables, "--user=a:b", "--token-file=" + file))
+        .hasMessageContaining("only one");
+    assertThatThrownBy(() -> addresses(variables, "--token-file=missing"))
+        .hasMessageContaining("missing does not exist");
+    Files.writeString(file, "two\nlines");
+    assertThatThrownBy(() -> addresses(variables)).hasMessageContaining("one token");
   }
 
   @Test

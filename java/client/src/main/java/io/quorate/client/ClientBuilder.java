@@ -4,12 +4,14 @@ import io.quorate.client.core.Namespace;
 import io.quorate.client.core.View;
 import io.quorate.client.shell.Addresses;
 import io.quorate.client.shell.TlsSettings;
+import io.quorate.client.shell.Tokens;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a [QuorateClient]. Only the endpoints are required.
@@ -34,6 +36,8 @@ public final class ClientBuilder {
   /// The user's password. If there is no user, this holds a token instead.
   private String password = "";
 
+  private @Nullable Supplier<String> tokens;
+
   private Function<String, Optional<InProcessPort>> ports = address -> Optional.empty();
 
   ClientBuilder() {}
@@ -55,6 +59,9 @@ public final class ClientBuilder {
 
   /// The CAs that sign the certificates of the nodes, in PEM. By default, the client trusts the CAs
   /// of the JDK. It reads the file again for each new connection.
+  ///
+  /// The client refuses the nodes in the revocation list beside this file, such as `ca.crl` beside
+  /// `ca.crt`, if that exists. It also leaves a node within seconds after that node was added.
   public ClientBuilder caCertificate(Path file) {
     authorities = file;
     return this;
@@ -85,6 +92,7 @@ public final class ClientBuilder {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("the name of the user is empty");
     }
+    tokens = null;
     user = name;
     password = Objects.requireNonNull(secret);
     return this;
@@ -93,12 +101,28 @@ public final class ClientBuilder {
   /// The token that the client sends in place of a login, such as one that another service has
   /// signed. The client cannot renew it, so its calls fail when the token is no longer valid.
   public ClientBuilder token(String token) {
-    if (!token.matches("[ -~]+")) {
-      throw new IllegalArgumentException("a token consists of printable ASCII characters");
-    }
+    password = Tokens.checked(token);
     user = "";
-    password = token;
+    tokens = null;
     return this;
+  }
+
+  /// Sets the source of the client's tokens, such as a service for single sign-on. Locks, leases
+  /// and watches continue from one token to the next, as long as all tokens name the same user.
+  ///
+  /// The client asks before its first call, when a node has refused the token, and when half of a
+  /// JWT's remaining time has passed. It asks at most twice a second, on a thread of its own, and
+  /// never while the last request still runs. So the supplier may block, but needs a time limit. If
+  /// it throws, the calls that need a new token fail as if no node were available.
+  public ClientBuilder tokenSupplier(Supplier<String> supplier) {
+    tokens = Objects.requireNonNull(supplier);
+    return this;
+  }
+
+  /// Takes the client's tokens from a file that another program renews, as with [#tokenSupplier].
+  public ClientBuilder tokenFile(Path file) {
+    Objects.requireNonNull(file);
+    return tokenSupplier(() -> Tokens.read(file));
   }
 
   /// The longest time that a call waits for a node's answer. The default is ten seconds.
@@ -208,7 +232,9 @@ public final class ClientBuilder {
     var tls = new TlsSettings(authorities, certificate, key, skipsVerification);
     var addresses = Addresses.parse(endpoints, tls.areGiven());
     var shell = new Shell(addresses, tls.load(addresses), sharesStreams, ports);
-    if (!user.isEmpty() || !password.isEmpty()) {
+    if (tokens != null) {
+      shell.useTokens(tokens);
+    } else if (!user.isEmpty() || !password.isEmpty()) {
       shell.useCredentials(user, password);
     }
     if (followInterval != null) {

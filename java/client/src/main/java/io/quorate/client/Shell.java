@@ -14,6 +14,7 @@ import io.quorate.client.shell.GrpcTransport;
 import io.quorate.client.shell.InProcessTransport;
 import io.quorate.client.shell.NettyLoop;
 import io.quorate.client.shell.Tls;
+import io.quorate.client.shell.Tokens;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the threads of a program to the client's deterministic core, which runs on its own
@@ -126,6 +128,30 @@ final class Shell {
       core.useCredentials(user, password);
       releaser.useCredentials(user, password);
     });
+  }
+
+  void useTokens(Supplier<String> supplier) {
+    post(() -> core.useTokens(() -> ask(supplier)));
+  }
+
+  /// Calls the program's supplier of tokens outside the loop, because it may block.
+  private Promise<String> ask(Supplier<String> supplier) {
+    var result = new Promise<String>();
+    threads.execute(() -> {
+      try {
+        var token = Tokens.checked(supplier.get());
+        post(() -> {
+          releaser.useCredentials("", token);
+          result.complete(token);
+        });
+      } catch (Exception | Error e) {
+        var why =
+            Status.UNAUTHENTICATED.withDescription(
+                "cannot get a token: " + Objects.toString(e.getMessage(), e.toString()));
+        post(() -> result.fail(CallError.unavailable(why.withCause(e))));
+      }
+    });
+    return result;
   }
 
   void followMembers(Duration interval, boolean hasTlsSettings) {

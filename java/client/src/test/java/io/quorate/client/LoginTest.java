@@ -28,8 +28,10 @@ import io.quorate.api.WatchResponse;
 import io.quorate.client.core.Call;
 import io.quorate.client.core.View;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +44,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,6 +229,82 @@ class LoginTest {
     var failure = end.get(Fake.SECONDS, TimeUnit.SECONDS);
     assertThat(failure).hasMessage("etcdserver: permission denied");
     assertThat(failure.code()).isEqualTo("PERMISSION_DENIED");
+  }
+
+  private QuorateClient supplied(Supplier<String> supplier) {
+    return QuorateClient.builder().endpoints(address()).tokenSupplier(supplier).build();
+  }
+
+  @Test
+  void supplierThatFailsOrBlocksEndsOnlyTheCallsThatNeedIt() {
+    var next = new CompletableFuture<String>();
+    Queue<Supplier<String>> answers = new ConcurrentLinkedQueue<>();
+    answers.add(() -> {
+      throw new IllegalStateException("the issuer is down");
+    });
+    answers.add(() -> "line\nbreak");
+    answers.add(next::join);
+    answers.add(() -> "second\n");
+    try (var own = supplied(() -> answers.remove().get())) {
+      assertThatThrownBy(() -> own.get("a")).hasMessageContaining("the issuer is down");
+      assertThatThrownBy(() -> own.get("a")).hasMessageContaining("printable ASCII");
+      assertThatThrownBy(() -> own.within(Duration.ofSeconds(2)).writingPlainly().put("a", "1"))
+          .isInstanceOf(QuorateException.Refused.class);
+      next.complete("first");
+      own.put("a", "1");
+      revoked = "first";
+      own.put("a", "2");
+      assertThat(tokens).containsExactly("first", "first", "second");
+    }
+  }
+
+  @Test
+  void jwtIsRenewedBeforeItExpiresAndCallsDoNotWaitForThat() throws Exception {
+    var isAsked = new CompletableFuture<Boolean>();
+    var next = new CompletableFuture<String>();
+    var asked = new AtomicInteger();
+    Supplier<String> supplier =
+        () -> {
+          if (asked.incrementAndGet() > 1) {
+            isAsked.complete(true);
+            return next.join();
+          }
+          var claims = "{\"exp\": %s}".formatted(System.currentTimeMillis() / 1_000 + 4);
+          return "h."
+              + Base64.getUrlEncoder()
+                  .withoutPadding()
+                  .encodeToString(claims.getBytes(StandardCharsets.UTF_8))
+              + ".s";
+        };
+    try (var own = supplied(supplier)) {
+      own.put("a", "1");
+      isAsked.get(Fake.SECONDS, TimeUnit.SECONDS);
+      own.put("a", "2");
+      assertThat(tokens).hasSize(2).containsOnly(tokens.get(0));
+      next.complete("renewed");
+      while (!tokens.contains("renewed")) {
+        own.put("a", "3");
+      }
+    }
+  }
+
+  @Test
+  void watchOutlastsASupplierThatHasNoNewTokenYet() throws Exception {
+    var current = new AtomicReference<>("old");
+    try (var own = supplied(current::get)) {
+      var begun = CompletableFuture.supplyAsync(() -> own.watch(KeyRange.single("a"), event -> {}));
+      var first = nextWatch("old", 0);
+      first.onNext(created());
+      begun.get(Fake.SECONDS, TimeUnit.SECONDS);
+      first.onError(INVALID_TOKEN.asException());
+      for (int refusals = 0; refusals < 6; refusals++) {
+        nextWatch("old", 8).onError(INVALID_TOKEN.asException());
+      }
+      var last = nextWatch("old", 8);
+      current.set("new");
+      last.onError(INVALID_TOKEN.asException());
+      nextWatch("new", 8);
+    }
   }
 
   private StreamObserver<WatchResponse> nextWatch(String token, long start)

@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.client.QuorateClient;
 import java.time.Duration;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -25,12 +26,17 @@ public final class QuorateAutoConfiguration {
   @Bean(destroyMethod = "")
   @ConditionalOnMissingBean
   QuorateClient quorateClient(
-      QuorateProperties properties, LastToClose last, Environment environment) {
+      QuorateProperties properties,
+      LastToClose last,
+      Environment environment,
+      ObjectProvider<QuorateTokenSupplier> tokens) {
     var patience =
         Binder.get(environment)
             .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
             .orElse(Duration.ofSeconds(30));
-    var client = properties.clientBuilder().build();
+    var builder = properties.clientBuilder();
+    tokens.ifAvailable(supplier -> builder.tokenSupplier(supplier::token));
+    var client = builder.build();
     last.add(() -> client.closeAfterLocks(patience));
     return client;
   }

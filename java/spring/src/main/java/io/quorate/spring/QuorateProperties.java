@@ -25,6 +25,7 @@ import org.springframework.boot.convert.DurationUnit;
  * @param followingMembers Whether to update the endpoints when the members change.
  * @param user User to log in as.
  * @param password Password of the user.
+ * @param tokenFile File with the token to send in place of a login. Another program renews it.
  * @param tls Files for TLS.
  * @param lease Time after which others get the locks and leaderships of a lost instance.
  * @param leaderRoles Roles for which this instance stands for election.
@@ -41,6 +42,7 @@ public record QuorateProperties(
     boolean followingMembers,
     @DefaultValue("") String user,
     @DefaultValue("") String password,
+    @DefaultValue("") String tokenFile,
     @DefaultValue Tls tls,
     @DefaultValue("30s") @DurationUnit(ChronoUnit.SECONDS) Duration lease,
     @DefaultValue List<String> leaderRoles) {
@@ -123,6 +125,12 @@ public record QuorateProperties(
       builder.user(user, password);
     } else if (!password.isEmpty()) {
       throw invalid("user", null, "quorate.password is set, so set the name of its user, too.");
+    }
+    if (!tokenFile.isEmpty()) {
+      if (!user.isEmpty()) {
+        throw invalid("token-file", tokenFile, "Set either quorate.user or quorate.token-file.");
+      }
+      builder.tokenFile(Tls.file("token-file", tokenFile));
     }
     if (!writingOnce) {
       builder.writingPlainly();

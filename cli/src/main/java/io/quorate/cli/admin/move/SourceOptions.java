@@ -80,7 +80,9 @@ final class SourceOptions {
     return new Access(
         endpoints.isEmpty() ? followed : endpoints,
         tls,
-        user.isEmpty() ? ofQuorate.logins() : logins(),
+        user.isEmpty()
+            ? ofQuorate.logins().stream().filter(login -> login.tokens() == null).toList()
+            : logins(),
         ofQuorate.timeout());
   }
 }

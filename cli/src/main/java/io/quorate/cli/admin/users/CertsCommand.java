@@ -170,7 +170,7 @@ public final class CertsCommand extends BaseCommand {
     if (!revoked.isEmpty()) {
       files.revoke(revoked);
       out.println(
-          "revoked %s; copy %s to each node, beside its ca.crt"
+          "revoked %s; copy %s to each node and client, beside its ca.crt"
               .formatted(String.join(", ", revoked), files.revocationList()));
     }
     var end = files.limited(Instant.now().plus(Duration.ofDays(days)));

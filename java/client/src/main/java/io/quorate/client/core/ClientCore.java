@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The deterministic core of one client. It owns all of the client's state, such as its endpoints,
 /// its login and its call counters.
@@ -66,6 +67,11 @@ public final class ClientCore {
   /// Makes calls as this user from now on, as [Login#use] describes.
   public void useCredentials(String user, String password) {
     login.use(user, password);
+  }
+
+  /// Makes calls with the tokens of a source from now on, as [SuppliedTokens] describes.
+  public void useTokens(Supplier<Promise<String>> tokens) {
+    login.use(tokens);
   }
 
   Login login() {

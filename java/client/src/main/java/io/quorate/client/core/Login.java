@@ -6,6 +6,7 @@ import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.errors.Failure;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The user of a client, and its token. All calls share one login.
@@ -17,6 +18,11 @@ final class Login {
       CallError.unavailable(
           Status.DEADLINE_EXCEEDED.withDescription(Failure.LOGIN_TIMED_OUT.text()),
           Failure.LOGIN_TIMED_OUT);
+
+  private static final CallError NO_TOKEN =
+      CallError.unavailable(
+          Status.DEADLINE_EXCEEDED.withDescription(
+              "the supplier of tokens gave none in time that the node accepts"));
 
   private static final Set<Failure> REFUSALS =
       EnumSet.of(Failure.INVALID_TOKEN, Failure.OLD_TOKEN, Failure.USER_EMPTY);
@@ -33,6 +39,9 @@ final class Login {
 
   /// The user's name and password for a login; null if the client has no user.
   private @Nullable AuthenticateRequest credentials;
+
+  /// The program's source of tokens; null if it has none.
+  private @Nullable SuppliedTokens supplied;
 
   private Pass pass = Pass.NONE;
   private boolean isDue;
@@ -52,6 +61,22 @@ final class Login {
     }
     credentials = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
     isDue = true;
+  }
+
+  /// Takes the tokens for all further calls from a source, in place of a login.
+  void use(Supplier<Promise<String>> tokens) {
+    supplied = new SuppliedTokens(core, tokens, this::adopt);
+    isDue = true;
+  }
+
+  /// Whether a node has refused a supplied token. A later token may be accepted again.
+  boolean awaitsBetterToken(CallError why) {
+    return supplied != null && why.reason() == Failure.INVALID_TOKEN;
+  }
+
+  /// The failure of a call whose time has ended while the login [#isUnderWay].
+  CallError late() {
+    return supplied == null ? LATE : NO_TOKEN;
   }
 
   Pass pass() {
@@ -77,7 +102,7 @@ final class Login {
     boolean isRefused =
         REFUSALS.contains(why.reason())
             || (sent.token.isEmpty() && why.is(Status.Code.PERMISSION_DENIED));
-    if (credentials == null || !isRefused) {
+    if ((credentials == null && supplied == null) || !isRefused) {
       return false;
     }
     isDue |= sent.equals(pass);
@@ -90,7 +115,9 @@ final class Login {
   /// @param endpoint the index of a node that is known to be up
   Promise<Done> renew(int endpoint, long timeout) {
     var request = credentials;
-    if (attempt.hasEnded() && request != null) {
+    if (supplied != null) {
+      attempt = supplied.next();
+    } else if (attempt.hasEnded() && request != null) {
       attempt =
           core.begin(View.DEFAULT.within(Math.max(timeout, View.DEFAULT.timeout())))
               .call(Call.Kind.READ, AuthGrpc.getAuthenticateMethod(), request)

@@ -136,7 +136,11 @@ public final class ResumingWatch {
               leg = opened;
               opened.onResponse(response);
             },
-            why -> onFailure(why, why.isOverload()));
+            why ->
+                onFailure(
+                    why,
+                    why.isOverload()
+                        || (begun.hasEnded() && task.core().login().awaitsBetterToken(why))));
   }
 
   private boolean hasShorterWay(Exchange<?, ?> exchange) {
@@ -264,8 +268,15 @@ public final class ResumingWatch {
     }
 
     private void onBreak(CallError why) {
+      boolean needsLogin = exchange.recoversByLogin(why);
+      if (needsLogin && task.core().login().awaitsBetterToken(why)) {
+        // The expiry of a token is routine, so neither the node nor the listener is concerned.
+        leaveNode();
+        task.after(Call.MIN_PAUSE, () -> open(task.endless()));
+        return;
+      }
       task.core().endpoints().avoid(exchange.endpoint());
-      onFailure(why, why.isTransient() || exchange.recoversByLogin(why));
+      onFailure(why, why.isTransient() || needsLogin);
     }
 
     private void onCreated(long revision) {

@@ -63,13 +63,14 @@ final class NodeCustomizerFactory implements ContextCustomizerFactory {
     }
 
     /// The Spring properties that make the application's client connect to the embedded node. They
-    /// also clear the user and the TLS files, because those of a real cluster may not exist where
+    /// also clear the login and the TLS files, because those of a real cluster may not exist where
     /// the tests run.
     private static Map<String, Object> propertiesFor(EmbeddedCluster cluster) {
       return Map.of(
           "quorate.endpoints", String.join(",", cluster.addresses()),
           "quorate.user", "",
           "quorate.password", "",
+          "quorate.token-file", "",
           "quorate.tls.ca-certificate", "",
           "quorate.tls.certificate", "",
           "quorate.tls.key", "",

@@ -171,6 +171,9 @@ public final class MemberClient implements AutoCloseable {
   private String logIn() {
     for (var logins = side.settings.logins().iterator(); ; ) {
       var login = logins.next();
+      if (login.tokens() != null) {
+        return login.tokens().get();
+      }
       var request =
           AuthenticateRequest.newBuilder().setName(login.name()).setPassword(login.password());
       try {

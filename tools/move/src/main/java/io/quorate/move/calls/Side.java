@@ -10,12 +10,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// One side of a move, etcd or Quorate, and how a command reaches it. All connections to a side
 /// share one token, because a learner of etcd accepts a token, but cannot serve a login.
 public final class Side {
-  /// A user with a password.
-  public record Login(String name, String password) {
+  /// A user with a password, or a source of tokens.
+  ///
+  /// @param tokens null for a user with a password
+  public record Login(String name, String password, @Nullable Supplier<String> tokens) {
+    public Login(String name, String password) {
+      this(name, password, null);
+    }
+
     /// Returns the user's name, without the password.
     @Override
     public String toString() {
