@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Waits for a lock, and holds it while COMMAND runs, or until interrupted.",
       "COMMAND finds the name and the fencing token in QUORATE_LOCK and QUORATE_LOCK_TOKEN. It is"
-          + " stopped with all its descendants if the lock is lost."
+          + " stopped with all its descendants if the lock is lost. If a signal ends it, its"
+          + " descendants are stopped before the lock is released."
     },
     exitCodeList = {
       "0:interrupted, if there is no COMMAND",

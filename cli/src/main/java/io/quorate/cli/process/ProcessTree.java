@@ -3,6 +3,9 @@ package io.quorate.cli.process;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// A child process with all its descendants, including those whose parents have ended. A JVM can
@@ -12,32 +15,37 @@ final class ProcessTree extends Job {
 
   private static final Duration REAP_INTERVAL = Duration.ofSeconds(1);
 
-  /// The descendants that do not belong to the job: the [Watchdog], and processes that the shell
-  /// started before it became this JVM, such as `tee` in `> >(tee log)`.
-  private final List<ProcessHandle> inherited = ProcessHandle.current().descendants().toList();
-
   private final Subreaper subreaper;
-  private final Process root;
+  private final WatchdogLink watchdog;
+  private final ProcessHandle root;
 
-  ProcessTree(ProcessBuilder command, Subreaper subreaper) throws IOException {
+  ProcessTree(
+      List<String> command,
+      Map<String, String> environment,
+      Subreaper subreaper,
+      WatchdogLink watchdog)
+      throws IOException {
     this.subreaper = subreaper;
-    root = command.start();
+    this.watchdog = watchdog;
+    root = Spawn.start(command, environment);
   }
 
   /// Waits for the child process, but not for its descendants, and returns its exit code.
   int awaitRoot() throws InterruptedException {
-    while (!root.waitFor(REAP_INTERVAL)) {
+    var ended = new CountDownLatch(1);
+    var _ = root.onExit().thenRun(ended::countDown);
+    while (!ended.await(REAP_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
       reapOrphans();
     }
-    return root.exitValue();
+    return subreaper.reap(root).orElseThrow();
   }
 
   private Stream<ProcessHandle> children() {
-    return ProcessHandle.current().children().filter(child -> !inherited.contains(child));
+    return ProcessHandle.current().children().filter(watchdog::isOfJob);
   }
 
   private void reapOrphans() {
-    children().filter(child -> !child.equals(root.toHandle())).forEach(subreaper::reap);
+    children().filter(child -> !child.equals(root)).forEach(subreaper::reap);
   }
 
   @Override

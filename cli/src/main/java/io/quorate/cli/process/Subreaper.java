@@ -4,10 +4,11 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.util.OptionalInt;
 
 /// Makes this process the parent of its orphaned descendants, so that a process which turns itself
 /// into a daemon remains a descendant of this one. See `PR_SET_CHILD_SUBREAPER` in prctl(2). Only
@@ -16,8 +17,11 @@ final class Subreaper {
   private static final int PR_SET_CHILD_SUBREAPER = 36;
   private static final int WNOHANG = 1;
 
+  /// A shell reports the end by signal N as this number plus N.
+  static final int SIGNAL_BASE = 128;
+
   private final MethodHandle waitpid =
-      CLibrary.function("waitpid", FunctionDescriptor.ofVoid(JAVA_INT, ADDRESS, JAVA_INT));
+      CLibrary.function("waitpid", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
 
   Subreaper() {
     if (System.getProperty("os.name").equals("Linux")) {
@@ -34,12 +38,18 @@ final class Subreaper {
     }
   }
 
-  /// Removes an adopted process from the process table if it has ended.
-  void reap(ProcessHandle orphan) {
-    try {
-      waitpid.invokeExact((int) orphan.pid(), MemorySegment.NULL, WNOHANG);
-    } catch (Throwable e) {
-      throw new IllegalStateException("cannot call waitpid", e);
+  /// Removes a child from the process table if it has ended.
+  ///
+  /// @return its exit code as a shell reports it; empty if it still runs
+  OptionalInt reap(ProcessHandle child) {
+    try (var arena = Arena.ofConfined()) {
+      var result = arena.allocate(JAVA_INT);
+      if (CLibrary.call(waitpid, (int) child.pid(), result, WNOHANG) <= 0) {
+        return OptionalInt.empty();
+      }
+      int status = result.get(JAVA_INT, 0);
+      int signal = status & 0x7f;
+      return OptionalInt.of(signal == 0 ? (status >> 8) & 0xff : SIGNAL_BASE + signal);
     }
   }
 }

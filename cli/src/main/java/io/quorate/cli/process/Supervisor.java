@@ -5,11 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.client.LockListener;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,11 @@ public final class Supervisor implements LockListener {
   /// Ctrl-C can end the command before that hook runs.
   private static final int SIGNAL_MILLIS = 500;
 
+  private static final Duration SURVIVOR_POLL = Duration.ofMillis(200);
+
+  /// The highest number of a signal on Linux.
+  private static final int MAX_SIGNAL = 64;
+
   private final String subject;
   private final Duration graceAfterLoss;
   private final Duration headStart;
@@ -48,6 +55,7 @@ public final class Supervisor implements LockListener {
 
   private volatile @Nullable WatchdogLink watchdog;
   private volatile boolean isLost;
+  private volatile boolean isUnguarded;
 
   /// Creates the supervisor for a lock or leadership with the given lease.
   ///
@@ -77,17 +85,23 @@ public final class Supervisor implements LockListener {
   public int run(
       List<String> command, String name, long token, Supplier<Duration> timeLeft, Runnable release)
       throws IOException, InterruptedException {
-    var builder = new ProcessBuilder(command).inheritIO();
-    var environment = builder.environment();
+    var environment = new HashMap<>(System.getenv());
     restore(environment);
     environment.put("QUORATE_LOCK", name);
     environment.put("QUORATE_LOCK_TOKEN", Long.toString(token));
     stopAtExit(release);
-    var started = start(builder, () -> withHeadStart(timeLeft.get()));
+    var started = start(command, environment, () -> withHeadStart(timeLeft.get()));
     if (started != null) {
       int exit = started.awaitRoot();
       if (!isStopping() && requireNonNull(watchdog).isOverdue()) {
         onLost();
+      }
+      if (!isStopping() && meansSignal(exit)) {
+        // The command's workers would otherwise run beside those of the next holder.
+        stop(MAX_GRACE);
+        if (!isLost) {
+          return exit;
+        }
       }
       boolean isSignalled =
           !started.running().isEmpty() && stopping.await(SIGNAL_MILLIS, TimeUnit.MILLISECONDS);
@@ -98,8 +112,18 @@ public final class Supervisor implements LockListener {
     stopped.await();
     if (isLost) {
       messages.accept(lost(subject));
+    } else if (isUnguarded) {
+      messages.accept(
+          "quorate: stopped the command, because its watchdog process keeps dying: check the"
+              + " host's free memory and its limit on processes");
     }
     return 1;
+  }
+
+  /// Whether an exit code says that a signal has ended the command. It may also come from a shell
+  /// whose last child has got the signal, or from a trap.
+  private static boolean meansSignal(int exit) {
+    return exit > Subreaper.SIGNAL_BASE && exit <= Subreaper.SIGNAL_BASE + MAX_SIGNAL;
   }
 
   private Duration withHeadStart(Duration left) {
@@ -124,12 +148,19 @@ public final class Supervisor implements LockListener {
   }
 
   private synchronized @Nullable ProcessTree start(
-      ProcessBuilder builder, Supplier<Duration> timeLeft) throws IOException {
+      List<String> command, Map<String, String> environment, Supplier<Duration> timeLeft)
+      throws IOException {
     if (!isStopping()) {
-      watchdog =
+      var link =
           new WatchdogLink(
-              builder.environment(), graceAfterLoss, timeLeft, this::isStopping, this::onLost);
-      tree = new ProcessTree(builder, subreaper);
+              environment,
+              graceAfterLoss,
+              timeLeft,
+              this::isStopping,
+              this::onLost,
+              this::onUnguarded);
+      watchdog = link;
+      tree = new ProcessTree(command, environment, subreaper, link);
     }
     return tree;
   }
@@ -149,6 +180,11 @@ public final class Supervisor implements LockListener {
     stop(graceAfterLoss);
   }
 
+  private void onUnguarded() {
+    isUnguarded = true;
+    stop(MAX_GRACE);
+  }
+
   @Override
   public void onExit() {
     // Both the client and the shutdown hook call this method. The second caller waits for the
@@ -159,7 +195,8 @@ public final class Supervisor implements LockListener {
   }
 
   /// Sends SIGTERM to the command, and SIGKILL after the grace period. Several threads may call
-  /// this at once, and the earliest deadline then applies.
+  /// this at once, and the earliest deadline then applies. If processes survive SIGKILL, this
+  /// method waits for them as long as the lock is held, because the caller then releases it.
   private void stop(Duration grace) {
     long deadline = System.nanoTime() + grace.toNanos();
     var terminated = terminateOnce();
@@ -170,8 +207,12 @@ public final class Supervisor implements LockListener {
             survivors.isEmpty()
                 ? "quorate: killed the command, because it still ran %s ms after SIGTERM"
                     .formatted(grace.toMillis())
-                : "quorate: cannot kill the processes %s of the command: stop them yourself"
-                    .formatted(survivors));
+                : "quorate: cannot kill the processes %s of the command: stop them yourself%s"
+                    .formatted(
+                        survivors, isLost ? "" : ". Until then, %s is kept".formatted(subject)));
+      }
+      while (!isLost && !terminated.running().isEmpty()) {
+        LockSupport.parkNanos(SURVIVOR_POLL.toNanos());
       }
     }
     stopped.countDown();

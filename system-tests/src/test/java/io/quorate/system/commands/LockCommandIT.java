@@ -1,6 +1,7 @@
 package io.quorate.system.commands;
 
 import static io.quorate.test.Patience.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -9,15 +10,19 @@ import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LockCommandIT {
   private static EmbeddedCluster cluster;
@@ -114,6 +119,116 @@ class LockCommandIT {
     } finally {
       process.destroyForcibly();
     }
+  }
+
+  /// The worker takes a while to end. In the second script, a shell reports its child's signal.
+  @ParameterizedTest
+  @CsvSource({"lock, kill -9 $$, 137", "elect, sh -c \"kill \\$\\$\"; exit $?, 143"})
+  void workerOfAKilledScriptEndsFirst(String holder, String end, int exit, @TempDir Path directory)
+      throws Exception {
+    var worker = "trap 'sleep 1; echo >ended; exit' TERM; sleep 100 & echo >up; wait";
+    var script =
+        "cd %s; (%s) >/dev/null 2>&1 & until [ -e up ]; do sleep 0.1; done; %s"
+            .formatted(directory, worker, end);
+    var words = new ArrayList<>(command(holder, "killed"));
+    words.addAll(holder.equals("elect") ? List.of("first", "--") : List.of("--"));
+    words.addAll(List.of("sh", "-c", script));
+
+    assertThat(Cluster.run(words).exit()).isEqualTo(exit);
+    assertThat(directory.resolve("ended")).exists();
+  }
+
+  /// The command runs as root without the right to signal the processes of other users.
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void lockIsKeptForAProcessThatCannotBeKilled() throws Exception {
+    var words = new ArrayList<>(List.of("setpriv", "--bounding-set=-kill"));
+    var worker = "setpriv --reuid=65534 sh -c 'echo $$; exec sleep 3600' & wait";
+    words.addAll(command("lock", "survivor", "--", "sh", "-c", worker));
+    var process = new ProcessBuilder(words).start();
+    var survivor = ProcessHandle.of(Long.parseLong(process.inputReader().readLine())).orElseThrow();
+    try {
+      process.toHandle().destroy();
+      assertThat(process.errorReader().readLine()).contains("cannot kill", "is kept");
+      Thread.sleep(500);
+      assertThat(client.locks()).hasSize(1);
+
+      survivor.destroyForcibly();
+      process.waitFor();
+      assertThat(client.locks()).isEmpty();
+    } finally {
+      survivor.destroyForcibly();
+      process.destroyForcibly();
+    }
+  }
+
+  private static Optional<ProcessHandle> watchdogOf(Process supervisor) {
+    return supervisor
+        .children()
+        .filter(child -> child.info().command().orElse("").endsWith("/java"))
+        .findAny();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void jobStaysGuardedIfItsWatchdogDies(boolean keepsDying) throws Exception {
+    var script = "echo $$; exec sleep 3600";
+    var process =
+        new ProcessBuilder(command("lock", "guarded" + keepsDying, "--", "sh", "-c", script))
+            .start();
+    try (var out = process.inputReader()) {
+      var job = ProcessHandle.of(Long.parseLong(out.readLine())).orElseThrow();
+      var first = Awaitility.await().until(() -> watchdogOf(process), Optional::isPresent).get();
+      first.destroyForcibly();
+      Awaitility.await()
+          .until(() -> watchdogOf(process).filter(next -> !next.equals(first)).isPresent());
+      assertThat(job.isAlive()).isTrue();
+      if (keepsDying) {
+        Awaitility.await()
+            .until(() -> {
+              watchdogOf(process).ifPresent(ProcessHandle::destroyForcibly);
+              return !process.isAlive();
+            });
+        assertThat(process.exitValue()).isEqualTo(1);
+        assertThat(process.getErrorStream()).asString(UTF_8).contains("watchdog");
+      } else {
+        process.destroyForcibly();
+      }
+      Awaitility.await().until(() -> job.info().command().isEmpty());
+    } finally {
+      process.destroyForcibly();
+      client.locks().forEach(client::breakLock);
+    }
+  }
+
+  /// Descriptor 3 shares its offset with the caller.
+  @Test
+  void commandGetsTheDescriptorsOfTheCallerAndNoOthers(@TempDir Path directory) throws Exception {
+    var file = directory.resolve("file");
+    var caller =
+        "exec 3>%s 11</dev/null; echo a >&3; \"$@\" <(echo piped); echo c >&3".formatted(file);
+    var words = new ArrayList<>(List.of("bash", "-c", caller, "bash"));
+    var script = "cat $0; echo b >&3; ls -v /proc/$$/fd; :";
+    words.addAll(command("lock", "descriptors", "--", "sh", "-c", script));
+
+    assertThat(Cluster.run(words).success().lines())
+        .containsExactly("piped", "0", "1", "2", "3", "11", "63");
+    assertThat(file).hasContent("a\nb\nc");
+  }
+
+  @Test
+  void commandStartsAsFromAShell(@TempDir Path directory) throws Exception {
+    var script = "printf %s \"$RAW\" | od -An -to1; exec grep SigBlk /proc/self/status";
+    var file = Files.writeString(directory.resolve("without-shebang"), script);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    var words = new ArrayList<>(List.of("sh", "-c", "RAW=$(printf '\\366') exec \"$0\" \"$@\""));
+    words.addAll(command("lock", "start", "--", file.toString()));
+    assertThat(Cluster.run(words).success()).matches("\\s*366\nSigBlk:\\s+0+");
+
+    var missing = Cluster.run(command("lock", "start", "--", "no-such-program"));
+    assertThat(missing.exit()).isEqualTo(1);
+    assertThat(missing.err()).contains("no-such-program", "No such file");
+    assertThat(client.locks()).isEmpty();
   }
 
   @Test
