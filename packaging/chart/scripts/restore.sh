@@ -23,6 +23,7 @@ fi
 echo "$source" >"$record"
 sync "$record" "${record%/*}"
 rm -rf "$QUORATE_DATA_DIR.restoring"
-quorate snapshot restore "$backup" --data-dir "$QUORATE_DATA_DIR.restoring" "$@"
+# The exit code 3 means that a group with an unusable file was left out. The others are restored.
+quorate snapshot restore "$backup" --data-dir "$QUORATE_DATA_DIR.restoring" "$@" || [ $? = 3 ]
 mv -T "$QUORATE_DATA_DIR.restoring" "$QUORATE_DATA_DIR"
 sync "${QUORATE_DATA_DIR%/*}"

@@ -3,6 +3,7 @@ package io.quorate.client;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.BeginRestoreResponse;
 import io.quorate.api.quorate.ContinueRestoreRequest;
 import io.quorate.api.quorate.EndRestoreRequest;
 import io.quorate.api.quorate.GroupsGrpc;
@@ -12,6 +13,7 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.function.Function;
 
@@ -34,18 +36,32 @@ public final class GroupRestore {
   private final Calls calls;
   private final int id;
   private final int featureLevel;
+  private final Instant begunAt;
+  private final long begunNanos = System.nanoTime();
   private final ArrayDeque<Sent> underWay = new ArrayDeque<>();
   private int window = 1;
 
   GroupRestore(Calls calls, int id, int featureLevel) {
+    this(calls, BeginRestoreResponse.newBuilder().setId(id).setFeatureLevel(featureLevel).build());
+  }
+
+  GroupRestore(Calls calls, BeginRestoreResponse begun) {
     this.calls = calls;
-    this.id = id;
-    this.featureLevel = featureLevel;
+    id = begun.getId();
+    featureLevel = begun.getFeatureLevel();
+    begunAt =
+        begun.getWallMillis() == 0 ? Instant.now() : Instant.ofEpochMilli(begun.getWallMillis());
   }
 
   /// The cluster's feature level, on which the format of the last part depends.
   public int featureLevel() {
     return featureLevel;
+  }
+
+  /// The present time by the clock of the node that has begun the restore. The revision in the last
+  /// part derives from it. A node of version 0.9.0 does not tell its time, so this host's counts.
+  public Instant clusterTime() {
+    return begunAt.plusNanos(System.nanoTime() - begunNanos);
   }
 
   /// Sends the next part, and waits until a quorum has it on disk.

@@ -1,5 +1,7 @@
 package io.quorate.server.restore;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.node.Node;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Directories;
@@ -154,27 +156,44 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     return new SnapshotFile(coversAllGroups() ? file(path, group) : path, skipHashCheck, progress);
   }
 
+  /// The result of [#check]. Both maps are by the name of the group.
+  ///
+  /// @param intact what the usable files contain, with `default` first
+  /// @param unusable why the file of each other group cannot be restored
+  public record Checked(
+      SequencedMap<String, SnapshotFile.Status> intact, SequencedMap<String, String> unusable) {}
+
   /// Verifies the files of all groups.
   ///
-  /// @return what they contain, by the name of the group, with `default` first
-  /// @throws UsageException if a file is missing, unreadable, damaged or not the right snapshot
-  public SequencedMap<String, SnapshotFile.Status> check() {
-    var found = new LinkedHashMap<String, SnapshotFile.Status>();
+  /// @throws UsageException if the file of `default` is missing, unreadable, damaged or not the
+  ///   right snapshot
+  public Checked check() {
+    var checked = new Checked(new LinkedHashMap<>(), new LinkedHashMap<>());
     if (!coversAllGroups()) {
-      found.put(GroupEntry.DEFAULT, of(GroupEntry.DEFAULT).check());
-      return found;
+      checked.intact.put(GroupEntry.DEFAULT, of(GroupEntry.DEFAULT).check());
+      return checked;
     }
-    sums()
-        .forEach((group, sum) -> {
-          var status = of(group).check();
-          if (status.isOfEtcd() || !status.sha256().equals(sum)) {
-            throw new UsageException(
-                "%s is not the snapshot of the group %s that was saved there: put back the right file, or save all groups again"
-                    .formatted(file(path, group), group));
-          }
-          found.put(group, status);
-        });
-    return found;
+    var sums = sums();
+    var sumOfDefault = requireNonNull(sums.remove(GroupEntry.DEFAULT));
+    checked.intact.put(GroupEntry.DEFAULT, check(GroupEntry.DEFAULT, sumOfDefault));
+    sums.forEach((group, sum) -> {
+      try {
+        checked.intact.put(group, check(group, sum));
+      } catch (UsageException e) {
+        checked.unusable.put(group, String.valueOf(e.getMessage()));
+      }
+    });
+    return checked;
+  }
+
+  private SnapshotFile.Status check(String group, String sum) {
+    var status = of(group).check();
+    if (status.isOfEtcd() || !status.sha256().equals(sum)) {
+      throw new UsageException(
+          "%s is not the snapshot of the group %s that was saved there: put back the right file, or save all groups again"
+              .formatted(file(path, group), group));
+    }
+    return status;
   }
 
   private Map<String, String> sums() {
@@ -199,11 +218,11 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
 
   /// The groups beside `default` that belong to this snapshot.
   ///
-  /// @param found the content of all files
+  /// @param found the content of the intact files
   GroupDirectory groups(SequencedMap<String, SnapshotFile.Status> found) {
     var known = found.firstEntry().getValue().summary().groups();
     // Only groups with a snapshot are kept, because a group may have been deleted after the
-    // snapshot of `default` was taken.
+    // snapshot of `default` was taken, or its file may be unusable.
     var saved = known.groups().stream().filter(group -> found.containsKey(group.name())).toList();
     return saved.isEmpty()
         ? GroupDirectory.EMPTY.withLimits(Node.DEFAULT_GROUP, known.limitsOf(Node.DEFAULT_GROUP))

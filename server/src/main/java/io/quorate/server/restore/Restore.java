@@ -68,7 +68,7 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
 
   /// Creates the member's data directory from a snapshot.
   ///
-  /// @param found the result of [ClusterSnapshot#check]
+  /// @param found the intact files that [ClusterSnapshot#check] has found
   /// @return what the new cluster contains, by the name of the group, with `default` first
   /// @throws UsageException if the restore is impossible; then no directory is created
   public SequencedMap<String, SnapshotFile.Status> from(
@@ -80,7 +80,6 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
           "the new cluster would have the same id as the old one, %x: use another --initial-cluster-token"
               .formatted(members.cluster()));
     }
-    found.values().forEach(each -> each.requireRoomFor(bump.orElse(0)));
     long self = members.named(config.name()).id();
     var place = config.dataDir().toAbsolutePath();
     try {

@@ -58,13 +58,6 @@ public final class SnapshotFile {
       return summary.head().cluster() == 0;
     }
 
-    /// Checks that the snapshot's revisions can be increased by the value of `--bump-revision`.
-    ///
-    /// @throws UsageException if the revisions cannot be increased by this number
-    public void requireRoomFor(long bump) {
-      requireRoom(summary.head(), bump);
-    }
-
     /// A copy of this status with the cluster id and the revisions after a restore.
     Status restoredIn(long cluster, Meta.Revisions revisions) {
       var head = new SnapshotFormat.Head(cluster, revisions.newest(), revisions.compacted());
@@ -75,28 +68,26 @@ public final class SnapshotFile {
     }
   }
 
-  /// Fails if `--bump-revision` is too large for the snapshot's newest revision. See
-  /// [Status#requireRoomFor].
-  public static void requireRoom(SnapshotFormat.Head head, long bump) {
-    if (bump > LoadPart.MAX_REVISION - head.newest()) {
-      throw new UsageException(
-          "--bump-revision %s is too large for a snapshot at revision %s"
-              .formatted(bump, head.newest()));
-    }
-  }
-
   /// Reads and verifies the file.
   ///
   /// @throws UsageException if the file is unreadable, damaged or not a snapshot
   public Status check() {
-    return reading(file -> {
-      if (BoltFile.begins(file)) {
-        return checkEtcd(new EtcdSnapshot(file), file.size());
-      }
-      var reader = new SnapshotReader();
-      var trailer = read(file, reader, Progress.Step.CHECKING);
-      return new Status(reader.summary(), file.size(), hex(trailer));
-    });
+    var status =
+        reading(file ->
+            BoltFile.begins(file)
+                ? checkEtcd(new EtcdSnapshot(file), file.size())
+                : checkOwn(file));
+    long revision = status.summary().head().newest();
+    if (revision > LoadPart.MAX_SAVED_REVISION) {
+      throw damaged("its revision %s leaves no room for further writes".formatted(revision));
+    }
+    return status;
+  }
+
+  private Status checkOwn(SeekableByteChannel file) throws IOException, MalformedException {
+    var reader = new SnapshotReader();
+    var trailer = read(file, reader, Progress.Step.CHECKING);
+    return new Status(reader.summary(), file.size(), hex(trailer));
   }
 
   private Status checkEtcd(EtcdSnapshot etcd, long bytes) throws IOException, MalformedException {

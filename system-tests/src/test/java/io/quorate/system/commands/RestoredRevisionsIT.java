@@ -42,20 +42,35 @@ class RestoredRevisionsIT {
     Files.move(aside, store);
   }
 
+  private static void restoreWithADamagedFile(Cluster cluster, Path backup) throws Exception {
+    Files.writeString(backup.resolve("broken.db"), "");
+    var status = Cluster.run(Cluster.quorate("snapshot", "status", backup.toString()));
+    for (var ran : List.of(status, cluster.restore(1, backup))) {
+      assertThat(ran.exit()).isEqualTo(3);
+      assertThat(ran.err()).contains("the group broken is left out", "too short");
+    }
+  }
+
   @Test
   void noTokenRepeats() throws Exception {
     var backup = folder.resolve("backup");
     var orders = backup.resolve("orders.db").toString();
+    var export = folder.resolve("etcd.db").toString();
     long seen = 3;
     try (var cluster = Cluster.of(1, "restored-revisions").startAll()) {
       try (var client = cluster.connect()) {
+        client.groups().create("broken", "raft");
         client.groups().create("orders", "zab");
         GROUPS.forEach(group -> client.inGroup(group).put("token", "saved"));
         cluster.command("snapshot", "save", backup.toString(), "--all-groups").success();
+        cluster.command("snapshot", "save", export, "--group=orders", "--format=etcd").success();
         for (int round = 0; round < 2; round++) {
           cluster.command("group", "restore", "orders", orders, "--replace").success();
           seen = assertContinuesAbove(client.inGroup("orders"), seen);
         }
+        client.groups().delete("orders");
+        cluster.command("group", "restore", "orders", export).success();
+        seen = assertContinuesAbove(client.inGroup("orders"), seen);
         assertThat(
                 cluster.command("group", "restore", "copy", orders, "--bump-revision=0").success())
             .contains("restored group copy at revision 2");
@@ -64,11 +79,14 @@ class RestoredRevisionsIT {
     try (var cluster = Cluster.of(1, "restored-revisions-again")) {
       for (int round = 0; round < 2; round++) {
         cluster.wipe(1);
-        cluster.restore(1, backup).success();
         if (round == 0) {
+          cluster.restore(1, backup).success();
           assertStartNeedsStore(cluster);
+        } else {
+          restoreWithADamagedFile(cluster, backup);
         }
         try (var client = cluster.startAll().connect()) {
+          assertThat(client.groups().list()).hasSize(round == 0 ? 3 : 2);
           long lost = seen;
           seen =
               GROUPS.stream()

@@ -46,7 +46,7 @@ class EtcdExportIT {
       Cluster.run(EtcdTools.etcdctl(first.endpoint(), root, "snapshot", "save", file.toString()))
           .success();
       Cluster.run(EtcdTools.etcdctl(first.endpoint(), root, "auth", "disable")).success();
-      cluster.restore(1, file).success();
+      cluster.restore(1, file, "--bump-revision=0").success();
       cluster.startAll();
       cluster.command("group", "create", "other", root).success();
       cluster
@@ -166,7 +166,7 @@ class EtcdExportIT {
 
       cluster.kill(1);
       cluster.wipe(1);
-      cluster.restore(1, file(cluster), "--skip-hash-check").success();
+      cluster.restore(1, file(cluster)).success();
       save(cluster.startAll());
       long floor = checkedRevision(cluster);
       assertThat(floor).isGreaterThan(1_000_000_000_000L);

@@ -50,7 +50,7 @@ class EtcdSnapshotIT {
               .getAsJsonObject();
       assertThat(status.get("revision").getAsLong()).isEqualTo(newest);
       assertThat(status.get("compactRevision").getAsLong()).isEqualTo(compacted);
-      restore(cluster, file).success();
+      restore(cluster, file, "--bump-revision=0").success();
       cluster.startAll();
       checkUsersAndDisableAuth(cluster.endpoint(1));
 
@@ -71,7 +71,8 @@ class EtcdSnapshotIT {
         var original = Node.at(etcd.endpoint())) {
       long compacted = fill(original, new Random(4));
 
-      cluster.command("group", "restore", "moved", save(etcd, cluster).toString()).success();
+      var file = save(etcd, cluster).toString();
+      cluster.command("group", "restore", "moved", file, "--bump-revision=0").success();
 
       try (var restored = Node.at(cluster.endpoint(2), "moved")) {
         compareAndContinue(original, restored, compacted);

@@ -80,7 +80,7 @@ class KubernetesIT {
     etcdctl(first, "snapshot", "save", snapshot);
     etcd.kill();
     Files.move(first.data(), directory.resolve("data-of-etcd"));
-    Cluster.run(first.restore(snapshot)).success();
+    Cluster.run(first.restore(snapshot, "--bump-revision=0")).success();
     cluster.startWith(1, first.flags("etcd"));
     cluster.awaitReady(1);
     for (var probe : List.of("livez", "readyz")) {

@@ -97,7 +97,7 @@ class OwnersIT {
       server.close();
       Cluster.run(EtcdTools.etcdctl(etcd.endpoint(), "snapshot", "save", file)).success();
     }
-    quorate("root", "group", "restore", "moving", file, "--owner=moving");
+    quorate("root", "group", "restore", "moving", file, "--owner=moving", "--bump-revision=0");
     startAs("moving", server);
     assertThat(server.kubectl("get", "configmap", "paint", FACTS)).isEqualTo(facts);
     return facts;

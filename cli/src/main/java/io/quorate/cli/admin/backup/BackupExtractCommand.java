@@ -20,7 +20,6 @@ import io.quorate.client.Snapshot;
 import io.quorate.client.SnapshotSink;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ClusterSnapshot;
-import io.quorate.services.recovery.RecoveryService;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.state.snapshot.StoreSnapshot;
 import io.quorate.store.storage.mvcc.RevisionFloor;
@@ -185,25 +184,15 @@ final class BackupExtractCommand extends ReplayCommand {
   private Written writeOne(Extraction extraction, SnapshotDownload file) throws IOException {
     var chosen = extraction.replay().named().getFirst();
     var sink = new Sink(file);
-    long newRevision = extraction.write(chosen, bumpOf(chosen, extraction), sink);
+    long newRevision = write(extraction, chosen, sink);
     ClusterSnapshot.forceEntry(file.complete());
     return new Written(chosen.name(), chosen.store().revision(), newRevision, out, sink.bytes);
   }
 
-  /// The revision bump to write into a snapshot; empty if the restore can choose the revision
-  /// itself. A restore continues at a floor that it derives from the clock, and does not know the
-  /// revisions after the extracted moment. If those revisions are above that floor, the snapshot
-  /// itself must be bumped beyond them.
-  private OptionalLong bumpOf(ReplayedGroup group, Extraction extraction) {
-    if (bump != null) {
-      return OptionalLong.of(bump);
-    }
-    long highest = extraction.highestRevision(group);
-    if (RevisionFloor.isUsable(highest, System.currentTimeMillis())) {
-      return OptionalLong.empty();
-    }
-    warn("in group %s, %s".formatted(group.name(), RevisionFloor.fallbackWarning(highest)));
-    return OptionalLong.of(RevisionFloor.FALLBACK_BUMP);
+  /// Writes the snapshot of a group, and returns its revision.
+  private long write(Extraction extraction, ReplayedGroup replayed, Sink sink) throws IOException {
+    var by = bump == null ? OptionalLong.empty() : OptionalLong.of(bump);
+    return extraction.write(replayed, by, sink);
   }
 
   private boolean isInsideArchive() throws IOException {
@@ -218,9 +207,9 @@ final class BackupExtractCommand extends ReplayCommand {
       throw new UsageException("--moment, --at and --revision exclude each other: use one of them");
     } else if (revision != null && revision < 1) {
       throw UsageException.mustBe("revision", "at least 1", revision.toString());
-    } else if (bump != null && (bump < 0 || bump > RecoveryService.MAX_BUMP)) {
+    } else if (bump != null && (bump < 0 || bump > RevisionFloor.MAX_BUMP)) {
       throw UsageException.mustBe(
-          "bump-revision", "from 0 to " + RecoveryService.MAX_BUMP, String.valueOf(bump));
+          "bump-revision", "from 0 to " + RevisionFloor.MAX_BUMP, String.valueOf(bump));
     } else if (out.toString().equals("-")) {
       throw new UsageException("a backup cannot be written to stdout: give a new name as OUT");
     } else if (out.toString().startsWith(Rclone.SCHEME)) {
@@ -238,7 +227,7 @@ final class BackupExtractCommand extends ReplayCommand {
     var groups = extraction.replay().named();
     for (var each : groups) {
       var sink = new Sink(backup.begin(each.name()));
-      revisions.put(each.name(), extraction.write(each, bumpOf(each, extraction), sink));
+      revisions.put(each.name(), write(extraction, each, sink));
       backup.end(each.name(), new Snapshot(sink.bytes, sink.sha256, ""));
     }
     var saved = backup.complete();

@@ -8,7 +8,7 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.GroupRecovery;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
-import io.quorate.services.recovery.RecoveryService;
+import io.quorate.store.storage.mvcc.RevisionFloor;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,9 +57,9 @@ final class GroupRecoverCommand extends ClusterCommand {
   @Override
   public Integer call() {
     GroupCommand.requireName(name);
-    if (bump != null && (bump < 0 || bump > RecoveryService.MAX_BUMP)) {
+    if (bump != null && (bump < 0 || bump > RevisionFloor.MAX_BUMP)) {
       throw UsageException.mustBe(
-          "bump-revision", "a number from 0 to " + RecoveryService.MAX_BUMP, String.valueOf(bump));
+          "bump-revision", "a number from 0 to " + RevisionFloor.MAX_BUMP, String.valueOf(bump));
     }
     try (var client = cluster.connectToAllGroups()) {
       GroupRecovery preview;

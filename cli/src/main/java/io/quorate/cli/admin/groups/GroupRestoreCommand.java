@@ -1,7 +1,6 @@
 package io.quorate.cli.admin.groups;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.Risk;
 import io.quorate.cli.admin.move.adapters.TenantCalls;
 import io.quorate.cli.admin.snapshots.RevisionOptions;
@@ -19,7 +18,6 @@ import io.quorate.client.QuorateException;
 import io.quorate.move.calls.TenantImport;
 import io.quorate.move.ports.MoveException;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.restore.SnapshotFile;
 import io.quorate.server.restore.zookeeper.LargestZnode;
 import io.quorate.server.restore.zookeeper.ZooKeeperData;
 import io.quorate.store.cluster.directory.GroupDirectory;
@@ -104,13 +102,11 @@ final class GroupRestoreCommand extends ClusterCommand {
 
   /// The verified data that the group is restored from.
   ///
-  /// @param isImport whether they come from etcd or ZooKeeper, and are known to be complete
   /// @param reader passes the data to the given writer
   /// @param largest the largest znode; null unless the data come from ZooKeeper
   /// @param users the users to import; null if none are to be imported
   private record Content(
       SnapshotReader.Summary summary,
-      boolean isImport,
       Consumer<PartWriter> reader,
       @Nullable LargestZnode largest,
       @Nullable TenantImport users) {}
@@ -136,7 +132,6 @@ final class GroupRestoreCommand extends ClusterCommand {
       throw new UsageException(
           "--with-users needs a snapshot of etcd, because the snapshot of a group has no users");
     }
-    SnapshotFile.requireRoom(content.summary.head(), revisions.bump(false).orElse(0));
     if (importsUsers && !TenantCalls.mayAdd(cluster)) {
       throw new UsageException(
           "--with-users needs the cluster's role root: log in as such a user, or leave it out");
@@ -252,7 +247,6 @@ final class GroupRestoreCommand extends ClusterCommand {
     var checked = file.check();
     return new Content(
         checked.summary(),
-        checked.isOfEtcd() && source.isVerified(),
         parts -> file.readInto(parts, checked),
         null,
         importsUsers && checked.isOfEtcd() ? TenantImport.of(file.users(), name) : null);
@@ -267,7 +261,6 @@ final class GroupRestoreCommand extends ClusterCommand {
             .formatted(data.znodes(), Long.toHexString(data.lastZxid()), data.ephemerals()));
     return new Content(
         new SnapshotReader.Summary(data.head(), 0, GroupDirectory.EMPTY),
-        true,
         data::readInto,
         data.largest(),
         null);
@@ -292,20 +285,12 @@ final class GroupRestoreCommand extends ClusterCommand {
   /// @return the revision of the group
   private long upload(Content content, QuorateClient client, GroupRestore restore) {
     try {
-      if (importsUsers && !FeatureLevel.REVISION_FLOOR.isReachedAt(restore.featureLevel())) {
-        throw new UsageException(Failures.withoutProgram(Failure.TENANTS_NOT_READY.text()));
-      }
       var parts =
           new PartWriter(PartWriter.Size.DEFAULT, part -> restore.sendAhead(part.asByteBuffer()));
       content.reader.accept(parts);
-      var end = endOf(content, client);
-      var possible = end.forLevel(restore.featureLevel());
-      parts.finish(possible);
+      var end = endOf(content, client, restore);
+      parts.finish(end);
       restore.finish();
-      if (!possible.equals(end)) {
-        output.note(
-            "The restored history is compacted, because some node has not been upgraded yet.");
-      }
       return end.revisions().newest();
     } catch (UsageException | QuorateException e) {
       cancel(restore);
@@ -315,10 +300,10 @@ final class GroupRestoreCommand extends ClusterCommand {
 
   /// Chooses the revisions of the restored group. This runs after the upload, because the old group
   /// may have taken writes meanwhile.
-  private LoadPart.End endOf(Content content, QuorateClient client) {
+  private LoadPart.End endOf(Content content, QuorateClient client, GroupRestore restore) {
     var found = content.summary.revisions();
     var old = revisionOfOldGroup(client);
-    var bump = revisions.bump(content.isImport && !replaces);
+    var bump = revisions.bump();
     long highest = Math.max(found.newest(), old.orElse(0L));
     if (bump.isPresent()) {
       var end = LoadPart.End.bumped(found, bump.getAsLong());
@@ -329,10 +314,8 @@ final class GroupRestoreCommand extends ClusterCommand {
       }
       return end;
     }
-    long now = System.currentTimeMillis();
-    if (!RevisionFloor.isUsable(highest, now)) {
-      output.note("Warning: %s.".formatted(RevisionFloor.fallbackWarning(highest)));
-    }
+    long now = restore.clusterTime().toEpochMilli();
+    RevisionFloor.warning(highest, now).ifPresent(text -> output.note("Warning: " + text + "."));
     return LoadPart.End.atFloor(found, highest, now);
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.cli.admin.snapshots;
 
 import io.quorate.server.config.UsageException;
+import io.quorate.store.storage.mvcc.RevisionFloor;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -12,8 +13,8 @@ public final class RevisionOptions {
       paramLabel = "N",
       description =
           "Add this number to the revision, together with --mark-compacted. 0 keeps the revisions,"
-              + " so fencing tokens may repeat. By default, a restore continues at a revision from"
-              + " the clock, and an import from etcd or ZooKeeper keeps the revisions.")
+              + " as for a migration: fencing tokens repeat unless FILE has the last write. By"
+              + " default, a restore continues at a revision from the nodes' clock.")
   @Nullable Long bump;
 
   @Option(
@@ -28,6 +29,10 @@ public final class RevisionOptions {
     long number = bump == null ? 0 : bump;
     if (number < 0) {
       throw UsageException.mustBe("bump-revision", "0 or more", String.valueOf(bump));
+    } else if (number > RevisionFloor.MAX_BUMP) {
+      throw new UsageException(
+          "--bump-revision %s is too large: use at most %s"
+              .formatted(number, RevisionFloor.MAX_BUMP));
     } else if ((number > 0) != markCompacted) {
       throw new UsageException(
           "--mark-compacted and a --bump-revision above 0 need each other: use both or none");
@@ -36,13 +41,7 @@ public final class RevisionOptions {
 
   /// The number to add to the revision; empty to continue at the revision floor, which is derived
   /// from the clock.
-  ///
-  /// @param isMigration whether the data are the last state of another system, so that no client
-  ///   has seen a later revision
-  public OptionalLong bump(boolean isMigration) {
-    if (bump != null) {
-      return OptionalLong.of(bump);
-    }
-    return isMigration ? OptionalLong.of(0) : OptionalLong.empty();
+  public OptionalLong bump() {
+    return bump == null ? OptionalLong.empty() : OptionalLong.of(bump);
   }
 }

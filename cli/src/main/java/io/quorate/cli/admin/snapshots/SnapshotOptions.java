@@ -30,12 +30,6 @@ public final class SnapshotOptions {
           "Do not verify the SHA-256 of a file of etcd. A copy of member/snap/db has none.")
   boolean skipHashCheck;
 
-  /// Whether a file from etcd is read as a snapshot, whose checksum is verified. If not, the file
-  /// may be a plain copy of etcd's database, which may lack the last writes.
-  public boolean isVerified() {
-    return !skipHashCheck;
-  }
-
   /// Returns the snapshot that the arguments name.
   ///
   /// @param output shows the progress on stderr

@@ -5,6 +5,7 @@ import io.quorate.cli.options.AcceptOption;
 import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.Output;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.Restore;
 import io.quorate.store.state.snapshot.Protection;
 import java.util.ArrayList;
@@ -28,7 +29,11 @@ import picocli.CommandLine.Option;
       "Keys, their history, leases, users and roles are restored. Members, alarms and tokens are"
           + " not."
     },
-    exitCodeList = {"0:the directory was created", "2:it was not; stderr says why"})
+    exitCodeList = {
+      "0:the directory was created",
+      "2:it was not; stderr says why",
+      "3:it was created without a group whose file is not usable"
+    })
 final class SnapshotRestoreCommand extends BaseCommand {
   @Mixin Output output = new Output();
 
@@ -73,7 +78,7 @@ final class SnapshotRestoreCommand extends BaseCommand {
     var snapshot = source.snapshot(output);
     var config = config();
     var found = snapshot.check();
-    var first = found.firstEntry().getValue();
+    var first = found.intact().firstEntry().getValue();
     var protection = first.summary().head().protection();
     if (protection == Protection.LOGIN) {
       accepted.require(
@@ -82,11 +87,14 @@ final class SnapshotRestoreCommand extends BaseCommand {
               + " serve every client. Restore a backup of all groups, or use quorate group restore",
           output);
     }
-    var bump = revisions.bump(first.isOfEtcd() && source.isVerified());
     boolean needsCertificates =
         protection == Protection.CERTIFICATE && !accepted.risks.contains(Risk.OPEN_ACCESS);
-    var restored = new Restore(config, bump, needsCertificates).from(snapshot, found);
-    SnapshotStatusCommand.print(output, snapshot.coversAllGroups(), restored);
+    var restored =
+        new Restore(config, revisions.bump(), needsCertificates).from(snapshot, found.intact());
+    SnapshotStatusCommand.print(
+        output,
+        snapshot.coversAllGroups(),
+        new ClusterSnapshot.Checked(restored, found.unusable()));
     if (!output.isJson()) {
       if (restored.firstEntry().getValue().summary().gap().isOpen()) {
         output.note(
@@ -97,7 +105,14 @@ final class SnapshotRestoreCommand extends BaseCommand {
           "Restored the member %s to %s. Start quorate server with this name and this --data-dir."
               .formatted(name, config.dataDir()));
     }
-    return 0;
+    if (found.unusable().isEmpty()) {
+      return 0;
+    }
+    output.note(
+        "All members must leave out the same groups. If another host has an intact file, copy it"
+            + " here, delete the data directory, and restore again. Otherwise add the group from an"
+            + " earlier backup with quorate group restore.");
+    return SnapshotStatusCommand.INCOMPLETE;
   }
 
   private ServerConfig config() {

@@ -2,11 +2,13 @@ package io.quorate.cli.admin.snapshots;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.quorate.cli.admin.health.GroupHealth;
 import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
+import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.SnapshotFile;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.NodeEntry;
@@ -25,9 +27,12 @@ import picocli.CommandLine.Mixin;
     },
     exitCodeList = {
       "0:the file is intact",
-      "2:it is damaged, or not a snapshot of a supported version"
+      "2:it is damaged, or not a snapshot of a supported version",
+      "3:the file of a group is not usable, but the other groups can be restored"
     })
 final class SnapshotStatusCommand extends BaseCommand {
+  static final int INCOMPLETE = 3;
+
   @Mixin Output output = new Output();
 
   @Mixin SnapshotOptions source = new SnapshotOptions();
@@ -35,17 +40,18 @@ final class SnapshotStatusCommand extends BaseCommand {
   @Override
   public Integer call() {
     var snapshot = source.snapshot(output);
-    print(output, snapshot.coversAllGroups(), snapshot.check());
-    return 0;
+    var checked = snapshot.check();
+    print(output, snapshot.coversAllGroups(), checked);
+    return checked.unusable().isEmpty() ? 0 : INCOMPLETE;
   }
 
   /// Prints what the snapshots contain, as a table or as JSON.
   ///
   /// @param allGroups whether there is a snapshot of each group
-  /// @param found what the snapshots contain, by the name of the group
-  static void print(Output output, boolean allGroups, Map<String, SnapshotFile.Status> found) {
+  static void print(Output output, boolean allGroups, ClusterSnapshot.Checked checked) {
+    var found = checked.intact();
     if (allGroups) {
-      warnOfMissingGroups(output, found);
+      warnOfMissingGroups(output, checked);
     }
     if (!output.isJson()) {
       output.table(table(allGroups, found));
@@ -57,7 +63,12 @@ final class SnapshotStatusCommand extends BaseCommand {
         describe(status, object);
         groups.add(object);
       });
-      output.json(Json.object("groups", groups));
+      output.json(
+          Json.object(
+              "groups",
+              groups,
+              "unusable",
+              Json.array(List.copyOf(checked.unusable().keySet()), JsonPrimitive::new)));
     } else {
       var object = new JsonObject();
       describe(found.values().iterator().next(), object);
@@ -65,10 +76,17 @@ final class SnapshotStatusCommand extends BaseCommand {
     }
   }
 
-  private static void warnOfMissingGroups(Output output, Map<String, SnapshotFile.Status> found) {
-    var listed = found.values().iterator().next().summary().groups().groups();
+  private static void warnOfMissingGroups(Output output, ClusterSnapshot.Checked checked) {
+    checked
+        .unusable()
+        .forEach((group, why) ->
+            output.note("quorate: the group %s is left out: %s".formatted(group, why)));
     var missing =
-        listed.stream().map(GroupEntry::name).filter(name -> !found.containsKey(name)).toList();
+        checked.intact().firstEntry().getValue().summary().groups().groups().stream()
+            .map(GroupEntry::name)
+            .filter(name ->
+                !checked.intact().containsKey(name) && !checked.unusable().containsKey(name))
+            .toList();
     if (!missing.isEmpty()) {
       output.note(
           "Warning: the backup lacks %s %s. Add what is missing from an earlier backup with quorate group restore."

@@ -10,6 +10,7 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.RestoreResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.commit.Participants;
@@ -113,7 +114,6 @@ public final class RestoreService {
   }
 
   private void begin(Caller caller, RestoreStep.Begin step, Rpc.Reply reply) {
-    var options = step.group().firstEra().options();
     Consumer<Outcome.Done> answer =
         done ->
             reply.complete(
@@ -121,7 +121,7 @@ public final class RestoreService {
                     .setHeader(served.header(done.revision()))
                     .setId((int) done.position())
                     .setFeatureLevel((int) served.store().featureLevel())
-                    .setLocalReadsMillis(options.localReadsMillis()));
+                    .setWallMillis(served.node().wallMillis()));
     propose(caller, step, reply, answer);
   }
 
@@ -163,6 +163,11 @@ public final class RestoreService {
         replica -> {
           if (!served.node().fullDisks().allowGrowth(replica.group())) {
             reply.fail(Failure.NO_SPACE);
+          } else if (needsUpgrade(part)) {
+            reply.fail(
+                Failure.WRONG_STATE,
+                "quorate: a revision above %s can be restored only when all nodes are upgraded"
+                    .formatted(LoadPart.MAX_REVISION));
           } else {
             var call = whenDone(reply, _ -> answer(reply));
             Runnable propose = () -> replica.group().propose(command, call);
@@ -173,6 +178,16 @@ public final class RestoreService {
             }
           }
         });
+  }
+
+  /// Whether a part has a revision that some node would refuse as malformed.
+  private boolean needsUpgrade(Bytes part) {
+    try {
+      return !FeatureLevel.NUMBERED_CHANGES.isReachedAt(served.store().featureLevel())
+          && LoadPart.CODEC.decode(part).highestRevision() > LoadPart.MAX_REVISION;
+    } catch (MalformedException e) {
+      return false; // all nodes refuse this part
+    }
   }
 
   /// Finishes a restore if this node's replica has applied all parts. A replica applies only
@@ -208,8 +223,7 @@ public final class RestoreService {
         begun == null || !begun.replaces() || begun.recovered() != 0
             ? null
             : directory.named(begun.group().name());
-    if (replaced == null
-        || !FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())) {
+    if (replaced == null) {
       then.run();
     } else {
       new Replacement(served.node(), participants, replaced.number(), restored, reply, then)

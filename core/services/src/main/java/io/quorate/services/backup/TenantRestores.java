@@ -3,7 +3,6 @@ package io.quorate.services.backup;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.BeginRestoreRequest;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.accounts.AccountTree;
 import io.quorate.base.accounts.Prices;
@@ -23,6 +22,7 @@ import io.quorate.store.cluster.restore.HistoryCheck;
 import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.state.snapshot.PartWriter;
+import io.quorate.store.storage.mvcc.RevisionFloor;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -99,10 +99,7 @@ public final class TenantRestores {
   /// Whether a tenant may begin a restore. If not, this method fails the call.
   boolean admitsBegin(BeginRestoreRequest request, Rpc.Reply reply) {
     var name = request.getGroup().getName();
-    if (!FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())) {
-      reply.fail(Failure.TENANTS_NOT_READY);
-      return false;
-    } else if (!recent.add(name)) {
+    if (!recent.add(name)) {
       reply.fail(
           Failure.TOO_MANY_REQUESTS,
           "quorate: a tenant may begin one restore in %s seconds: try again"
@@ -183,6 +180,9 @@ public final class TenantRestores {
     } else if (!part.leases().isEmpty() && leases * Prices.LEASE_BYTES > leaseShare) {
       return needsRoot(
           Failure.NO_SPACE, "has more leases than fit into the group's share of memory");
+    } else if (part.highestRevision() > RevisionFloor.limitOfTenants(served.node().wallMillis())) {
+      return needsRoot(
+          Failure.PERMISSION_DENIED, "would get a revision that is ahead of the node's clock");
     } else if (part.changes().stream().anyMatch(each -> each.key().equals(GroupKind.TREE_MARK))) {
       // A tenant may not restore a tree, because the nodes rely on the consistency of a tree's
       // keys, and stop if it is broken.

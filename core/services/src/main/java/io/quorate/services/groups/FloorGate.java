@@ -57,8 +57,8 @@ final class FloorGate {
             Command.ofNumber(GroupLoader.CONTINUE_AT, floor).encode(),
             Callback.of(
                 _ -> {
-                  if (served.store().revision() == floor && !RevisionFloor.isUsable(highest, now)) {
-                    served.log(RevisionFloor.fallbackWarning(highest));
+                  if (served.store().revision() == floor) {
+                    RevisionFloor.warning(highest, now).ifPresent(served::log);
                   }
                   then.run();
                 },

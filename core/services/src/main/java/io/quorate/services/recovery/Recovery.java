@@ -195,8 +195,7 @@ final class Recovery {
       try {
         to.add(chunk.bytes());
         if (chunk.last()) {
-          response.setRevision(
-              to.finish(endOf(to.revisions()).forLevel(ports.served.store().featureLevel())));
+          response.setRevision(to.finish(endOf(to.revisions())));
         }
       } catch (MalformedException e) {
         fail(
@@ -215,9 +214,7 @@ final class Recovery {
       return LoadPart.End.bumped(kept, request.getBumpRevision());
     }
     long now = ports.served.node().wallMillis();
-    if (!RevisionFloor.isUsable(kept.newest(), now)) {
-      log(RevisionFloor.fallbackWarning(kept.newest()));
-    }
+    RevisionFloor.warning(kept.newest(), now).ifPresent(this::log);
     // The revisions of the undecided entries become a revision gap, because the lost voters may
     // have decided other entries in their place.
     var doubtful = kept.openGapAfter(survivor.store().revision());

@@ -17,6 +17,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.storage.mvcc.RevisionFloor;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -28,10 +29,6 @@ public final class RecoveryService {
           ApiMethod.of(GroupsGrpc.getRecoverMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
               .unary(RecoveryService::recover));
-
-  /// The largest amount by which a recovery may be asked to raise (bump) the revision. A few bumps
-  /// of this size cannot take a store to `LoadPart.MAX_REVISION`.
-  public static final long MAX_BUMP = 1_000_000_000_000_000L;
 
   private final ServedGroup served;
   private final GroupRegistry groups;
@@ -66,10 +63,11 @@ public final class RecoveryService {
           Failure.INVALID_REQUEST,
           "quorate: the group default holds the members, so it cannot be recovered alone: see \"A"
               + " lost quorum\" in docs/operations/recovery.md");
-    } else if (request.getBumpRevision() < 0 || request.getBumpRevision() > MAX_BUMP) {
+    } else if (request.getBumpRevision() < 0
+        || request.getBumpRevision() > RevisionFloor.MAX_BUMP) {
       reply.fail(
           Failure.INVALID_REQUEST,
-          "quorate: the revision can be bumped by 1 to %s".formatted(MAX_BUMP));
+          "quorate: the revision can be bumped by 1 to %s".formatted(RevisionFloor.MAX_BUMP));
     } else {
       Runnable count = () -> others.count(census -> route(metadata, request, census, reply));
       served.afterBarrier(reply, () -> groups.whenCurrent(count));

@@ -5,18 +5,26 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
+import io.quorate.api.quorate.BeginRestoreRequest;
+import io.quorate.api.quorate.BeginRestoreResponse;
+import io.quorate.api.quorate.ContinueRestoreRequest;
+import io.quorate.api.quorate.EndRestoreRequest;
+import io.quorate.api.quorate.RestoreResponse;
 import io.quorate.archive.format.FileKind;
 import io.quorate.archive.replay.Changes;
 import io.quorate.archive.replay.Extraction;
 import io.quorate.archive.write.Archiver;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.workloads.archive.SimulatedBackup;
 import io.quorate.simulation.world.SnapshotFiles;
+import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.state.snapshot.SnapshotReader;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Meta;
@@ -87,6 +95,66 @@ class ExtractionTest extends ArchiveScenario {
 
       assertThat(reader.summary().revisions()).isEqualTo(new Meta.Revisions(2, -1).openGapAfter(1));
     }
+  }
+
+  /// After the extracted moment, the group is replaced by one at the clock or far ahead of it.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fileTellsOfLaterRevisionsThatAreAheadOfTheClock(boolean isAhead) throws Exception {
+    start(ONE_BASE);
+    long early = write("a", "1");
+    long later = replaceAt("a", isAhead ? 5_000L << 32 : 1);
+    write("a", "2");
+
+    try (var extraction = backup.extract(early)) {
+      var file = new WireWriter();
+      var group =
+          extraction.replay().named().stream().filter(each -> each.name().equals("a")).findAny();
+      extraction.write(group.orElseThrow(), OptionalLong.empty(), chunk -> file.raw(chunk.bytes()));
+      var reader = new SnapshotReader();
+      SnapshotFiles.read(file.toBytes(), reader);
+
+      var moment = new Meta.Revisions(2, -1);
+      assertThat(reader.summary().revisions())
+          .isEqualTo(isAhead ? moment.openGapAfter(2).withNewest(later + 1) : moment);
+    }
+  }
+
+  /// Replaces a group by an empty one, and returns its revision.
+  private long replaceAt(String group, long highest) {
+    var groups = "quorate.v1.Groups/";
+    var request = BeginRestoreRequest.newBuilder().setReplace(true);
+    request.getGroupBuilder().setName(group);
+    var begun =
+        done(
+            call(
+                0,
+                groups + "BeginRestore",
+                Rpc.Metadata.NONE,
+                request.build(),
+                BeginRestoreResponse.parser()));
+    var end = LoadPart.End.atFloor(new Meta.Revisions(1, -1), highest, begun.getWallMillis());
+    var part = LoadPart.CODEC.encode(new LoadPart(0, List.of(), List.of(), end));
+    var load =
+        ContinueRestoreRequest.newBuilder()
+            .setId(begun.getId())
+            .setPart(ByteString.copyFrom(part.asByteBuffer()));
+    done(
+        call(
+            0,
+            groups + "ContinueRestore",
+            Rpc.Metadata.NONE,
+            load.build(),
+            RestoreResponse.parser()));
+    var finish = EndRestoreRequest.newBuilder().setId(begun.getId());
+    done(
+        call(
+            0,
+            groups + "FinishRestore",
+            Rpc.Metadata.NONE,
+            finish.build(),
+            RestoreResponse.parser()));
+    return end.revisions().newest();
   }
 
   @Test

@@ -20,11 +20,16 @@ import io.quorate.api.quorate.ContinueRestoreRequest;
 import io.quorate.api.quorate.EndRestoreRequest;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
 import io.quorate.simulation.scenarios.fixtures.AuthFixture;
+import io.quorate.simulation.scenarios.fixtures.RestoreFixture;
 import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.storage.engine.HeapEngines;
 import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.RevisionFloor;
 import io.quorate.store.storage.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,6 +238,34 @@ class TenantRestoreTest extends AuthFixture {
   }
 
   @Test
+  void tenantStaysNearTheClockOfTheNodes() {
+    var ann = ann();
+    var begun = ann.get(GROUPS + "BeginRestore", replacing(OTHER), BeginRestoreResponse.parser());
+    int id = begun.getId();
+    long floor = RevisionFloor.above(1, begun.getWallMillis());
+    for (long revision : List.of(floor + 2_000_000_000L, LoadPart.MAX_REVISION - 3)) {
+      var change = created(revision, Bytes.utf8("key"), Bytes.EMPTY);
+      assertThat(
+              List.of(
+                  send(ann, id, new LoadPart(0, List.of(), List.of(), endAt(revision))),
+                  send(ann, id, new LoadPart(0, List.of(), List.of(change), null))))
+          .allMatch(each -> each.contains("ahead of the node's clock"));
+    }
+
+    var bumped = new LoadPart(0, List.of(), List.of(), endAt(floor + 1_000_000_000L));
+    assertThat(List.of(send(ann, id, bumped), end(ann, "Finish", id))).containsOnly(ALLOWED);
+  }
+
+  @Test
+  void keyHasNoMoreVersionsThanRevisions() {
+    var ann = ann();
+    var version = new Version(9, 0, 2, LoadPart.MAX_REVISION, 0);
+    var change = new LoadPart.KeyChange(version, Bytes.utf8("key"), Bytes.EMPTY);
+    assertThat(send(ann, begin(ann, OTHER), new LoadPart(0, List.of(), List.of(change), endAt(9))))
+        .contains("inconsistent history");
+  }
+
+  @Test
   void keyCannotBeCreatedWhileItExists() {
     var ann = ann();
     int id = begin(ann, OTHER);
@@ -247,10 +280,11 @@ class TenantRestoreTest extends AuthFixture {
         .contains("inconsistent history");
   }
 
-  /// The histories have wrong versions, deletes of missing keys, and keys of missing leases.
+  /// The histories have wrong versions, deletes of missing keys, and keys of missing leases. A
+  /// backup of each accepted one can be restored.
   @Test
   @Tag("slow")
-  void craftedSnapshotStopsNoNode() {
+  void craftedSnapshotStopsNoNode() throws MalformedException {
     var ann = ann();
     var random = new Random(1);
     int accepted = 0;
@@ -268,6 +302,8 @@ class TenantRestoreTest extends AuthFixture {
           .equals(ALLOWED)) {
         accepted++;
         assertThat(end(ann, "Finish", id)).isEqualTo(ALLOWED);
+        var saved = RestoreFixture.snapshot(scenario, id);
+        RestoreFixture.restore(saved, new HeapEngines(), GroupDirectory.EMPTY);
         use(ann, revisions, random);
       }
       world.run(PAUSE);

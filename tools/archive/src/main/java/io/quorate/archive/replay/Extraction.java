@@ -16,6 +16,7 @@ import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.commit.Transactions;
 import io.quorate.store.state.snapshot.StoreSnapshot;
 import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.RevisionFloor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Map;
@@ -53,6 +54,9 @@ public final class Extraction implements Closeable {
   /// The highest revision that is known from other archives. [#continueAbove] sets it.
   private long othersRevision;
 
+  /// The time of the last moment in this archive and in those of [#continueAbove].
+  private long lastMillis;
+
   /// Prepares the replay of one moment from the base of a generation.
   ///
   /// @param id the moment to extract. Unless its revision is 0, the replay of the selected group
@@ -68,6 +72,7 @@ public final class Extraction implements Closeable {
     this.catalog = catalog;
     this.generation = generation;
     this.id = id;
+    lastMillis = lastMillisOf(catalog);
     var ending =
         new ArchiveReplay.Observer() {
           @Override
@@ -280,6 +285,11 @@ public final class Extraction implements Closeable {
       }
     }
     othersRevision = Math.max(othersRevision, highestInBases(other, _ -> true));
+    lastMillis = Math.max(lastMillis, lastMillisOf(other));
+  }
+
+  private static long lastMillisOf(Catalog catalog) {
+    return catalog.generations().stream().mapToLong(Generation::until).max().orElse(0);
   }
 
   private static long highestInBases(Catalog catalog, Predicate<String> isCounted) {
@@ -333,6 +343,11 @@ public final class Extraction implements Closeable {
       // The commits that `endTransactions` has appended got revisions that the original cluster
       // gave to other writes. So a revision gap is opened after the last archived revision.
       long archived = archivedRevisions.getOrDefault(group.number(), found.newest());
+      long highest = highestRevision(group);
+      if (RevisionFloor.above(found.newest(), lastMillis) <= highest) {
+        // Later revisions are ahead of the clock. A restore learns of them only from the file.
+        return found.openGapAfter(archived).withNewest(highest);
+      }
       return archived < found.newest() ? found.openGapAfter(archived) : found;
     }
     long by =
@@ -343,7 +358,7 @@ public final class Extraction implements Closeable {
   /// The highest revision that clients of a group may have seen, as far as the archives know. It
   /// also covers each group that has ended, or was created after the extracted moment, because such
   /// a group may have had the name of this one.
-  public long highestRevision(ReplayedGroup group) {
+  private long highestRevision(ReplayedGroup group) {
     long highest = Math.max(group.store().revision(), othersRevision);
     highest = Math.max(highest, highestInBases(catalog, group.name()::equals));
     for (var stretch : catalog.stretches()) {

@@ -36,7 +36,7 @@ public record HistoryCheck(LoadPart part) implements Query<Boolean> {
   ///   discarded it
   private static boolean follows(Version next, @Nullable Version before) {
     if (before == null) {
-      return next.version() <= LoadPart.MAX_REVISION;
+      return next.version() <= next.mod(); // each version takes a revision
     } else if (before.isDelete()) {
       return next.isCreation() && next.create() == next.mod();
     }

@@ -26,8 +26,16 @@ import org.jspecify.annotations.Nullable;
 /// @param end null unless this is the last part
 public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, @Nullable End end)
     implements Action.Loading {
-  /// The highest revision with which a store may begin: half of all possible ones.
+  /// The highest revision that a migration may bring along: half of all possible ones. Below
+  /// [FeatureLevel#NUMBERED_CHANGES], no part may have a higher one.
   public static final long MAX_REVISION = Long.MAX_VALUE / 2;
+
+  /// The highest revision of a snapshot that can be restored. It is far above [#MAX_REVISION],
+  /// because writes and restores continue from there.
+  public static final long MAX_SAVED_REVISION = Long.MAX_VALUE / 4 * 3;
+
+  /// The highest revision in a part. It leaves room for the jump of a restore.
+  private static final long MAX_LOADED_REVISION = Long.MAX_VALUE / 8 * 7;
 
   /// A lease that a restored group begins with, or that a group takes over from the etcd that it
   /// follows.
@@ -63,7 +71,10 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
           version.isDelete()
               ? version.create() == 0 && version.lease() == 0 && value.isEmpty()
               : version.create() > 0 && version.create() <= version.mod();
-      return fitsItsKind && !key.isEmpty() && version.sub() >= 0 && version.mod() <= MAX_REVISION;
+      return fitsItsKind
+          && !key.isEmpty()
+          && version.sub() >= 0
+          && version.mod() <= MAX_LOADED_REVISION;
     }
 
     /// Adds this change to a store. It must be later than all changes that the store already has.
@@ -103,18 +114,9 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return new End(found.bumpedBy(bump, true), bump > 0);
     }
 
-    /// Adapts these final settings of a restore to a cluster's feature level. A store below
-    /// [FeatureLevel#REVISION_FLOOR] cannot record a gap in its revisions, so the gap is dropped
-    /// and `markCompacted` is set instead.
-    public End forLevel(long level) {
-      return FeatureLevel.REVISION_FLOOR.isReachedAt(level) || !revisions.hasGap()
-          ? this
-          : new End(revisions.with(RevisionGap.NONE), true);
-    }
-
     private static End read(WireReader in) throws MalformedException {
       var revisions = Meta.Revisions.CODEC.read(in);
-      if (revisions.newest() > MAX_REVISION
+      if (revisions.newest() > MAX_LOADED_REVISION
           || revisions.compacted() < -1
           || revisions.compacted() > revisions.newest()) {
         throw new MalformedException("invalid revisions: " + revisions);
@@ -158,6 +160,12 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
     } catch (MalformedException e) {
       return 0;
     }
+  }
+
+  /// The highest revision that this part names; 0 if it has only leases.
+  public long highestRevision() {
+    long ofChanges = changes.stream().mapToLong(each -> each.version.mod()).max().orElse(0);
+    return end == null ? ofChanges : Math.max(ofChanges, end.revisions.newest());
   }
 
   @Override

@@ -3,12 +3,16 @@ package io.quorate.store.storage.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.MalformedException;
 import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.etcd.query.RangeQuery;
 import io.quorate.store.storage.mvcc.Meta.Revisions;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RevisionFloorTest {
   private static final long BILLION = 1_000_000_000;
@@ -25,10 +29,37 @@ class RevisionFloorTest {
 
   @Test
   void unusableClockGivesABillionMore() {
-    assertThat(RevisionFloor.above(100_000, millis("2026-01-01T00:00:01Z")))
-        .isEqualTo(100_000 + BILLION);
     assertThat(RevisionFloor.above(5, 0)).isEqualTo(5 + BILLION);
     assertThat(RevisionFloor.above(5, millis("2058-01-01T00:00:00Z"))).isEqualTo(5 + BILLION);
+  }
+
+  /// Each restore takes the first backup or the newest state, and comes a second after the last
+  /// one. The first revisions are those of a clock that was a minute fast, of ZooKeepers in the
+  /// epochs 5,000 and 100,000, and of a group that 0.9.0 has let grow beyond 2^62.
+  @ParameterizedTest
+  @ValueSource(longs = {3_153_606_000_000L, 5_000L << 32, 100_000L << 32, (1L << 62) + 5})
+  void revisionsAheadOfTheClockRiseThroughRestoresOfAnyBackup(long first) {
+    long now = millis("2027-01-01T00:00:00Z");
+    long seen = first;
+    for (int round = 0; round < 20; round++, now += 1_000) {
+      long backup = round % 3 == 2 ? seen : first;
+      long floor = RevisionFloor.above(backup, now);
+
+      assertThat(floor).isGreaterThan(seen).isLessThan(first + 100_000_000_000_000L);
+      assertThat(RevisionFloor.warning(backup, now)).get().asString().contains("is ahead");
+      seen = floor + 99_000;
+    }
+  }
+
+  @Test
+  void slightlySlowClockCostsNoDigit() {
+    long now = millis("2027-01-01T00:00:00Z");
+    long floor = RevisionFloor.above(1, now);
+
+    assertThat(RevisionFloor.warning(1, now)).isEmpty();
+    assertThat(RevisionFloor.above(floor, now - 60_000))
+        .isEqualTo(floor - 6_000_000 + BILLION)
+        .isLessThanOrEqualTo(RevisionFloor.limitOfTenants(now - 60_000));
   }
 
   @Test
@@ -57,10 +88,16 @@ class RevisionFloorTest {
   }
 
   @Test
-  void clusterWithAnOldNodeGetsACompactionInPlaceOfTheGap() {
-    var end = new LoadPart.End(RESTORED, false);
+  void groupAtTheHighestRestorableRevisionCanBeLoaded() throws MalformedException {
+    var found = new Revisions(LoadPart.MAX_SAVED_REVISION, -1);
+    long now = millis("2027-01-01T00:00:00Z");
+    for (var end :
+        List.of(
+            LoadPart.End.atFloor(found, found.newest(), now),
+            LoadPart.End.bumped(found, RevisionFloor.MAX_BUMP))) {
+      var part = new LoadPart(0, List.of(), List.of(), end);
 
-    assertThat(end.forLevel(26)).isEqualTo(end);
-    assertThat(end.forLevel(25)).isEqualTo(new LoadPart.End(new Revisions(100, 3), true));
+      assertThat(LoadPart.CODEC.decode(LoadPart.CODEC.encode(part))).isEqualTo(part);
+    }
   }
 }
