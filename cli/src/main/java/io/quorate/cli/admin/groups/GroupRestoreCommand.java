@@ -180,10 +180,10 @@ final class GroupRestoreCommand extends ClusterCommand {
   /// Checks that the users can be imported. This runs before the upload, so that a failure leaves
   /// nothing behind.
   private void checkUsers(TenantImport users, QuorateClient client, boolean replacesGroup) {
-    var tenant = replacesGroup ? new TenantCalls(cluster, name).read() : null;
-    if (tenant == null) {
-      tenant = new TenantUsers(name, null, List.of(), List.of());
-    }
+    var tenant =
+        replacesGroup
+            ? new TenantCalls(cluster, name).read()
+            : new TenantUsers(name, null, List.of(), List.of());
     boolean keepsOwner =
         replacesGroup
             && client.groups().listUsage().stream()
