@@ -18,6 +18,9 @@ public final class Failures {
       case UNKNOWN_AUTHORITY -> ". See --cacert.";
       case CERTIFICATE_REFUSED -> ". See --cert and --key.";
       case USER_EMPTY -> ". Authentication is on: log in with --user.";
+      case INVALID_TOKEN ->
+          ". The token has expired or was logged out, its user does not exist or is newer than it,"
+              + " or it does not match the node's --auth-token.";
       case USER_WITHOUT_PASSWORD ->
           ". This user logs in with a client certificate: see --cert and --key.";
       case PERMISSION_DENIED ->

@@ -56,9 +56,10 @@ public final class ServerAuth {
   ///
   /// @param worker hashes passwords
   public AuthPorts start(Worker worker, AuthPorts.@Nullable Revocations revocations) {
-    if (signedTokens != null) {
+    var tokens = signedTokens;
+    if (tokens != null) {
       reloader =
-          Thread.ofPlatform().daemon().name("quorate-token-keys").start(() -> reload(signedTokens));
+          Thread.ofPlatform().daemon().name("quorate-token-keys").start(() -> reload(tokens));
     }
     if (audit != null) {
       audit.start();

@@ -142,7 +142,7 @@ final class Logins {
     long second = now - now % 1_000;
     if (!FeatureLevel.REVOCATIONS.isReachedAt(served.store().featureLevel())) {
       then.accept(0);
-    } else if (served.store().policy().former().contains(name)) {
+    } else if (served.store().policy().former().mayBeJustDeleted(name)) {
       served.node().after((second + 1_000 - now) * 1_000_000, () -> then.accept(second + 1_000));
     } else {
       then.accept(second);

@@ -96,13 +96,16 @@ public final class GrpcTransport implements Transport {
 
   /// Breaks the connections to nodes that have been revoked since the handshake.
   private void checkRevocations(Tls files) {
-    var check = shown.isEmpty() ? null : files.current().check();
-    shown.forEach((channel, certificates) -> {
-      if (check != null && check.revocation(certificates).isPresent()) {
-        channel.shutdownNow();
-      }
-    });
-    loop.execute(() -> checkRevocationsLater(files));
+    try {
+      var check = shown.isEmpty() ? null : files.current().check();
+      shown.forEach((channel, certificates) -> {
+        if (check != null && check.revocation(certificates).isPresent()) {
+          channel.shutdownNow();
+        }
+      });
+    } finally {
+      loop.execute(() -> checkRevocationsLater(files));
+    }
   }
 
   private NettyChannelBuilder channel(String address) {

@@ -24,6 +24,9 @@ public final class FormerUsers {
   private final BitSet names = new BitSet();
   private final Map<String, Long> starts = new TreeMap<>();
 
+  /// Whether a user has been deleted since the last successor was added. It is not replicated.
+  private boolean hasNewDeletion = true;
+
   /// Loads the records.
   ///
   /// @param isStored whether the feature level allows new records
@@ -42,9 +45,10 @@ public final class FormerUsers {
     return (int) (crc.getValue() % HASHES);
   }
 
-  /// Whether a user with this name may have been deleted.
-  public boolean contains(String name) {
-    return names.get(hashOf(name));
+  /// Whether a user with this name may have been deleted in the current second. A successor begins
+  /// at the next full second, so all deletions before its addition lie in an earlier one.
+  public boolean mayBeJustDeleted(String name) {
+    return hasNewDeletion && names.get(hashOf(name));
   }
 
   /// Whether a token that was issued at this time may have been meant for a predecessor of a user.
@@ -53,7 +57,8 @@ public final class FormerUsers {
   }
 
   void onAdded(String name, long startMillis) {
-    if (contains(name) && startMillis > 0) {
+    if (names.get(hashOf(name)) && startMillis > 0) {
+      hasNewDeletion = false;
       starts.put(name, startMillis);
       records.put(startKey(name), AuthRecords.number(startMillis));
     }
@@ -66,6 +71,7 @@ public final class FormerUsers {
     if (isStored.getAsBoolean()) {
       int hash = hashOf(name);
       names.set(hash);
+      hasNewDeletion = true;
       records.put(AuthRecords.key(AuthRecords.FORMER_NAME, AuthRecords.number(hash)), Bytes.EMPTY);
     }
   }

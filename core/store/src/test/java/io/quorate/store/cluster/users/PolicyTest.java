@@ -179,7 +179,9 @@ class PolicyTest {
   void onlyTheSuccessorOfADeletedUserRefusesEarlierTokens() throws MalformedException {
     store.entry(StoreHarness.raiseLevel(FeatureLevel.REVOCATIONS.number()));
     change(new PolicyChange.DeleteUser("ann"));
+    assertThat(policy().former().mayBeJustDeleted("ann")).isTrue();
     change(new PolicyChange.AddUser("ann", null, 5_000));
+    assertThat(policy().former().mayBeJustDeleted("ann")).isFalse();
     change(new PolicyChange.AddUser("bob", null, 5_000));
     assertThat(change(new PolicyChange.AddUser("ann", null, 9_000))).isEqualTo(Failure.USER_EXISTS);
     apply(
@@ -188,11 +190,11 @@ class PolicyTest {
 
     var copy = new StoreHarness();
     copy.install(store.image(1 << 16), "copy");
+    assertThat(copy.store.policy().former().mayBeJustDeleted("ann")).isTrue();
     for (var each : List.of(policy(), copy.store.policy())) {
       assertThat(each.former().predates(4_000, "ann")).isTrue();
       assertThat(each.former().predates(5_000, "ann")).isFalse();
       assertThat(each.former().predates(Long.MIN_VALUE, "bob")).isFalse();
-      assertThat(each.former().contains("ann")).isTrue();
       assertThat(each.revoked().all()).containsExactly("line");
     }
   }
@@ -200,7 +202,7 @@ class PolicyTest {
   @Test
   void deletionBelowItsFeatureLevelLeavesNoRecord() {
     change(new PolicyChange.DeleteUser("ann"));
-    assertThat(policy().former().contains("ann")).isFalse();
+    assertThat(policy().former().mayBeJustDeleted("ann")).isFalse();
   }
 
   @Test
