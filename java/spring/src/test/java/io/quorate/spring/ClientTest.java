@@ -155,6 +155,7 @@ class ClientTest extends Applications {
         "quorate.namespace=${NOPE}/ | define each placeholder",
         "quorate.timeout=0s | the timeout must be positive",
         "quorate.password=secret | set the name of its user",
+        "quorate.token-file=classpath:token | Give the path of a file",
         "quorate.tls.certificate=app.crt | Set both",
         "quorate.tls.ca-certificate=classpath:ca.crt | Give the path of a file",
         "quorate.tls.ca-certificate=missing.crt | missing.crt",
@@ -198,6 +199,36 @@ class ClientTest extends Applications {
       assertThat(context.getBean(QuorateProperties.class).toString()).doesNotContain("secret");
       context.close();
     }
+  }
+
+  static class Tokens {
+    @Bean
+    QuorateTokenSupplier tokens() {
+      return () -> {
+        throw new IllegalStateException("the bean was asked");
+      };
+    }
+  }
+
+  @Test
+  void tokensComeFromABeanOrAFile(@TempDir Path directory) throws Exception {
+    var file = directory.resolve("token");
+    try (var context = withTokenFile(file).sources(Tokens.class).run()) {
+      var client = context.getBean(QuorateClient.class);
+      assertThatThrownBy(() -> client.get("a")).hasMessageContaining("the bean was asked");
+    }
+    try (var context = withTokenFile(file).run()) {
+      var client = context.getBean(QuorateClient.class);
+      assertThatThrownBy(() -> client.get("a")).hasMessageContaining(file + " does not exist");
+      Files.writeString(file, "token\n");
+      assertThat(client.get("never-written")).isEmpty();
+    }
+  }
+
+  private SpringApplicationBuilder withTokenFile(Path file) {
+    return new SpringApplicationBuilder(QuorateAutoConfiguration.class)
+        .bannerMode(Banner.Mode.OFF)
+        .properties(endpoints(), "quorate.token-file=" + file);
   }
 
   /// One file with a certificate for `127.0.0.1` and its key.
