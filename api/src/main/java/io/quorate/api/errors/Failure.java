@@ -127,6 +127,17 @@ public enum Failure {
   TOO_MANY_SESSIONS(
       Code.RESOURCE_EXHAUSTED,
       "quorate: the lease has %s sessions: use another lease".formatted(WriteLimits.MAX_SESSIONS)),
+  NUMBER_REUSED(
+      Code.INVALID_ARGUMENT, "quorate: the session has used this number for another request"),
+  NOT_AN_ADMIN_SESSION(
+      Code.INVALID_ARGUMENT,
+      "quorate: a change of users, roles, groups or members needs a session from"
+          + " Sessions/OpenAdmin"),
+  NO_ADMIN_SESSIONS_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: a change that takes effect once needs version 0.10.0 on all nodes: finish the"
+          + " upgrade, or use --write-plainly or writingPlainly()"),
   INVALID_GROUP_NAME(
       Code.INVALID_ARGUMENT,
       "quorate: a group's name has 1 to 63 letters (a-z, A-Z), digits, dots, hyphens or"
@@ -277,13 +288,7 @@ public enum Failure {
       Code.INVALID_ARGUMENT,
       "quorate: the name of a tenant's user or role may not have a line break or another control"
           + " character"),
-  TENANTS_NOT_READY(
-      Code.FAILED_PRECONDITION,
-      "quorate: users and roles of a tenant need version 0.9.0 on all nodes: finish the upgrade"
-          + " first"),
-  LOGOUT_NOT_READY(
-      Code.FAILED_PRECONDITION,
-      "quorate: logging out needs version 0.9.0 on all nodes: finish the upgrade first"),
+
   TOO_MANY_LOGOUTS(
       Code.RESOURCE_EXHAUSTED,
       "quorate: the cluster remembers 10,000 logouts of this user or tenant, so the token stays"
@@ -316,6 +321,11 @@ public enum Failure {
       Code.FAILED_PRECONDITION,
       "quorate: the group was deleted, replaced or recovered during this recovery: see quorate"
           + " group list"),
+  RECOVERED_EARLIER(
+      Code.FAILED_PRECONDITION,
+      APPLIED,
+      "quorate: the group is recovered, but the report of that recovery was lost: see quorate"
+          + " status"),
   TOO_FEW_NODES(
       Code.FAILED_PRECONDITION,
       "quorate: another change came first, and too few nodes would remain: see quorate status"),
@@ -380,6 +390,10 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       "quorate: the group has too many leases for the memory of this node: revoke some, let keys"
           + " share a lease, or give the nodes a larger heap"),
+  NO_ROOM_FOR_SESSION(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the group has too many sessions and leases for the memory of this node: close"
+          + " clients, revoke leases, or give the nodes a larger heap"),
   TOO_MANY_WATCHES(
       Code.RESOURCE_EXHAUSTED,
       REFUSED_FOR_NOW,

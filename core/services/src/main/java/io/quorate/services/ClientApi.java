@@ -13,6 +13,7 @@ import io.quorate.services.directory.LeaderMoveService;
 import io.quorate.services.directory.OverviewService;
 import io.quorate.services.directory.TakeoverService;
 import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.groups.AdminSessionService;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.queue.QueueServices;
 import io.quorate.services.recovery.RecoveryService;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 public final class ClientApi {
   private static final List<MethodTable<?>> OF_ALL_GROUPS =
       List.of(
+          AdminSessionService.METHODS,
           GroupService.METHODS,
           GroupListService.METHODS,
           RestoreService.METHODS,

@@ -41,6 +41,7 @@ import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.services.forwarding.ForwardedServer;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.forwarding.ReplicaHints;
+import io.quorate.services.groups.AdminSessionService;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.groups.LoadingReplica;
@@ -68,6 +69,7 @@ import io.quorate.services.upkeep.CorruptionCheck;
 import io.quorate.services.upkeep.DirectoryPublisher;
 import io.quorate.services.upkeep.FeatureLevelRaiser;
 import io.quorate.services.upkeep.ReplicaHashes;
+import io.quorate.services.upkeep.SessionExpiry;
 import io.quorate.services.upkeep.SetbackReport;
 import io.quorate.services.upkeep.SpaceReport;
 import io.quorate.services.watch.ReplayTurns;
@@ -242,7 +244,9 @@ public final class ServiceWiring {
   private RpcMethods ofAll() {
     var served = ofDefault.services();
 
-    served.offer(GroupService.METHODS, new GroupService(served, registry, minVersions));
+    served.offer(AdminSessionService.METHODS, new AdminSessionService(registry));
+    served.offer(
+        GroupService.METHODS, new GroupService(served, registry, minVersions, participants));
     var lists = new GroupListService(served, registry, forwarder, settings.limits());
     served.offer(GroupListService.METHODS, lists);
     served.offer(
@@ -425,6 +429,7 @@ public final class ServiceWiring {
     }
     new TransactionResolver(node, participants, services).addTo(tasks);
     new DeletionResolver(node, services, ofDefault.store()).addTo(tasks);
+    new SessionExpiry(services).addTo(tasks);
   }
 
   private void followLimits(ServedGroup services) {

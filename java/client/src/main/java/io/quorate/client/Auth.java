@@ -40,18 +40,18 @@ public final class Auth {
 
   /// Turns authentication on. The user `root` must exist, and have the role `root`.
   public void enable() {
-    calls.write(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+    calls.change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
   }
 
   /// Turns authentication off. Users and roles remain.
   public void disable() {
-    calls.write(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
+    calls.change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
   }
 
   /// Returns whether authentication is on.
   public AuthStatus status() {
     var response =
-        calls.read(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
+        calls.readSettled(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
     return new AuthStatus(response.getEnabled(), response.getAuthRevision());
   }
 
@@ -66,20 +66,20 @@ public final class Auth {
   /// @param password at most 72 bytes
   public void addUser(String name, String password) {
     var request = AuthUserAddRequest.newBuilder().setName(name).setPassword(password).build();
-    calls.write(AuthGrpc.getUserAddMethod(), request);
+    calls.change(AuthGrpc.getUserAddMethod(), request);
   }
 
   /// Adds a user who can log in only by a client certificate with this common name.
   public void addUserWithoutPassword(String name) {
     var options = UserAddOptions.newBuilder().setNoPassword(true);
     var request = AuthUserAddRequest.newBuilder().setName(name).setOptions(options).build();
-    calls.write(AuthGrpc.getUserAddMethod(), request);
+    calls.change(AuthGrpc.getUserAddMethod(), request);
   }
 
   /// Deletes a user, and invalidates the user's tokens.
   public void deleteUser(String name) {
     var request = AuthUserDeleteRequest.newBuilder().setName(name).build();
-    calls.write(AuthGrpc.getUserDeleteMethod(), request);
+    calls.change(AuthGrpc.getUserDeleteMethod(), request);
   }
 
   /// Sets a new password, and invalidates the user's tokens. The call fails for a user who was
@@ -87,25 +87,28 @@ public final class Auth {
   public void changePassword(String user, String password) {
     var request =
         AuthUserChangePasswordRequest.newBuilder().setName(user).setPassword(password).build();
-    calls.write(AuthGrpc.getUserChangePasswordMethod(), request);
+    calls.change(AuthGrpc.getUserChangePasswordMethod(), request);
   }
 
   /// Returns the names of all users, in order.
   public List<String> users() {
     var request = AuthUserListRequest.getDefaultInstance();
-    return List.copyOf(calls.read(AuthGrpc.getUserListMethod(), request).getUsersList());
+    return List.copyOf(calls.readSettled(AuthGrpc.getUserListMethod(), request).getUsersList());
   }
 
   /// Returns the roles of a user.
   public List<String> rolesOf(String user) {
     var request = AuthUserGetRequest.newBuilder().setName(user).build();
-    return List.copyOf(calls.read(AuthGrpc.getUserGetMethod(), request).getRolesList());
+    return List.copyOf(calls.readSettled(AuthGrpc.getUserGetMethod(), request).getRolesList());
   }
 
   /// Returns what the roles of a user allow in all groups, ordered by role, group and key.
   public List<RolePermission> permissionsOfUser(String user) {
     var request = PermissionsRequest.newBuilder().setName(user).build();
-    return calls.read(UsersGrpc.getPermissionsMethod(), request).getPermissionsList().stream()
+    return calls
+        .readSettled(UsersGrpc.getPermissionsMethod(), request)
+        .getPermissionsList()
+        .stream()
         .map(each -> {
           var ofWriter = each.getMayRead() ? Permission.Access.READWRITE : Permission.Access.WRITE;
           var keys = new KeyRange(Wire.bytes(each.getKey()), Wire.bytes(each.getRangeEnd()));
@@ -118,36 +121,37 @@ public final class Auth {
   /// Gives a user a role. The role `root` allows everything, and need not be added first.
   public void grantRole(String user, String role) {
     var request = AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
-    calls.write(AuthGrpc.getUserGrantRoleMethod(), request);
+    calls.change(AuthGrpc.getUserGrantRoleMethod(), request);
   }
 
   /// Takes a role away from a user.
   public void revokeRole(String user, String role) {
     var request = AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build();
-    calls.write(AuthGrpc.getUserRevokeRoleMethod(), request);
+    calls.change(AuthGrpc.getUserRevokeRoleMethod(), request);
   }
 
   /// Adds a role without permissions.
   public void addRole(String name) {
-    calls.write(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
+    calls.change(
+        AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
   }
 
   /// Deletes a role, and takes it away from all users.
   public void deleteRole(String name) {
     var request = AuthRoleDeleteRequest.newBuilder().setRole(name).build();
-    calls.write(AuthGrpc.getRoleDeleteMethod(), request);
+    calls.change(AuthGrpc.getRoleDeleteMethod(), request);
   }
 
   /// Returns the names of all roles, in order.
   public List<String> roles() {
     var request = AuthRoleListRequest.getDefaultInstance();
-    return List.copyOf(calls.read(AuthGrpc.getRoleListMethod(), request).getRolesList());
+    return List.copyOf(calls.readSettled(AuthGrpc.getRoleListMethod(), request).getRolesList());
   }
 
   /// Returns the permissions of a role in the client's group.
   public List<Permission> permissionsOf(String role) {
     var request = AuthRoleGetRequest.newBuilder().setRole(role).build();
-    return inGroup.read(AuthGrpc.getRoleGetMethod(), request).getPermList().stream()
+    return inGroup.readSettled(AuthGrpc.getRoleGetMethod(), request).getPermList().stream()
         .map(each ->
             new Permission(
                 Permission.Access.valueOf(each.getPermType().name()),
@@ -164,7 +168,7 @@ public final class Auth {
         .setPermType(io.quorate.api.auth.Permission.Type.valueOf(access.name()))
         .setKey(Wire.bytes(range.key()))
         .setRangeEnd(Wire.bytes(range.end()));
-    inGroup.write(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
+    inGroup.change(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
   }
 
   /// Removes a role's permission for exactly this range in the client's group.
@@ -175,6 +179,6 @@ public final class Auth {
             .setKey(Wire.bytes(range.key()))
             .setRangeEnd(Wire.bytes(range.end()))
             .build();
-    inGroup.write(AuthGrpc.getRoleRevokePermissionMethod(), request);
+    inGroup.change(AuthGrpc.getRoleRevokePermissionMethod(), request);
   }
 }

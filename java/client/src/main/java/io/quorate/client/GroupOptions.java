@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import io.grpc.Status;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.ZoneNames;
 import java.time.Duration;
@@ -69,16 +68,6 @@ public final class GroupOptions {
       throw new IllegalArgumentException("a rate must not be negative: " + perSecond);
     }
     return perSecond;
-  }
-
-  /// Fails if rate limits were requested but not confirmed, because nodes of version 0.8.0 ignore
-  /// them without an error.
-  void requireRates(boolean areConfirmed, String outcome) {
-    if (!areConfirmed && (settings.hasMaxCalls() || settings.hasMaxWriteBytes())) {
-      throw new QuorateException.Refused(
-          Status.FAILED_PRECONDITION.withDescription(
-              "quorate: rate limits need version 0.9.0 on all nodes, so " + outcome));
-    }
   }
 
   /// Sets the number of the group's voters. The cluster chooses their nodes, and spreads them over

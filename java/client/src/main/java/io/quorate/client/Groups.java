@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 /// replicated by a protocol of its own. [ClientBuilder#group] connects a client to one.
 public final class Groups {
   private static final Duration RECOVERY_TIMEOUT = Duration.ofDays(1);
+  private static final Duration SETTLING_TIMEOUT = Duration.ofSeconds(15);
 
   private final Calls calls;
 
@@ -41,7 +42,7 @@ public final class Groups {
   /// @param protocol `raft`, `paxos` or `zab`
   public void create(String name, String protocol) {
     var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol).build();
-    calls.write(GroupsGrpc.getCreateMethod(), request);
+    calls.change(GroupsGrpc.getCreateMethod(), request);
   }
 
   /// Creates a group with an owner or limits. Refused with `FAILED_PRECONDITION` if the user cannot
@@ -49,8 +50,7 @@ public final class Groups {
   ///
   /// @param protocol empty for the protocol of the group `default`
   public void create(String name, String protocol, GroupOptions options) {
-    var response = calls.write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options));
-    options.requireRates(response.getHasRates(), "the group was created without them");
+    calls.change(GroupsGrpc.getCreateMethod(), creation(name, protocol, options));
   }
 
   private static CreateGroupRequest creation(String name, String protocol, GroupOptions options) {
@@ -74,16 +74,22 @@ public final class Groups {
             .setGroup(creation(name, protocol, options))
             .setReplace(replace)
             .build();
-    var response = calls.write(GroupsGrpc.getBeginRestoreMethod(), request);
-    options.requireRates(response.getFeatureLevel() > 0, "the group was not restored");
-    return new GroupRestore(calls, response.getId(), response.getFeatureLevel());
+    var response = calls.change(GroupsGrpc.getBeginRestoreMethod(), request);
+
+    return new GroupRestore(calls, response);
   }
 
   /// Shows what [#recover] would do, and changes nothing. Refused like that call.
   public GroupRecovery previewRecovery(String name, String member) {
     var request = RecoverGroupRequest.newBuilder().setName(name).setMember(member).setDryRun(true);
     return GroupRecovery.of(
-        calls.run(task -> task.change(GroupsGrpc.getRecoverMethod(), request.build())));
+        calls
+            .with(calls.view().writingOnce(false))
+            .change(
+                GroupsGrpc.getRecoverMethod(),
+                request.build(),
+                Calls.CHANGE_WAIT,
+                Call.Kind.IDEMPOTENT_WRITE));
   }
 
   /// Replaces a group that has lost its quorum by a copy of one surviving replica. Writes that this
@@ -113,13 +119,12 @@ public final class Groups {
             .setMember(member)
             .setBumpRevision(bumpRevision)
             .setKeepRevisions(keepsRevisions);
-    long wait = RECOVERY_TIMEOUT.toNanos();
     return GroupRecovery.of(
-        calls.run(task ->
-            task.until(task.deadline() + wait)
-                .call(Call.Kind.WRITE, GroupsGrpc.getRecoverMethod(), request.build())
-                .waitingAtNode(wait)
-                .start()));
+        calls.change(
+            GroupsGrpc.getRecoverMethod(),
+            request.build(),
+            RECOVERY_TIMEOUT.toNanos(),
+            Call.Kind.WRITE));
   }
 
   /// Changes the owner, the limits or the zones of a group. A former owner has lost its rights at
@@ -139,8 +144,7 @@ public final class Groups {
     if (options.localReadsMillis.isEmpty()
         || !options.settings.equals(GroupOptions.NONE.settings)) {
       var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
-      var response = calls.write(GroupsGrpc.getConfigureMethod(), request.build());
-      options.requireRates(response.getHasRates(), "they were not set");
+      calls.change(GroupsGrpc.getConfigureMethod(), request.build());
     }
     options.localReadsMillis.ifPresent(millis ->
         switchProtocol(name, ProtocolSwitch.to("").localReads(Duration.ofMillis(millis))));
@@ -149,14 +153,18 @@ public final class Groups {
   /// Deletes a group with all its data. Refused with `NOT_FOUND` if there is none.
   public void delete(String name) {
     var request = DeleteGroupRequest.newBuilder().setName(name).build();
-    calls.write(GroupsGrpc.getDeleteMethod(), request);
+    calls.change(GroupsGrpc.getDeleteMethod(), request);
   }
 
-  /// Deletes a group even if it has lost its quorum. Unfinished transactions that it coordinates
-  /// are aborted in the other groups, even if they were committed.
+  /// Deletes a group even if it has lost its quorum. The other groups first get each commit that it
+  /// or one of its surviving replicas knows. Its other unfinished transactions are aborted. Refused
+  /// with `FAILED_PRECONDITION` if a group that needs such a commit has no quorum either.
+  ///
+  /// The call waits 15 seconds longer than other calls.
   public void deleteByForce(String name) {
     var request = DeleteGroupRequest.newBuilder().setName(name).setForce(true).build();
-    calls.write(GroupsGrpc.getDeleteMethod(), request);
+    calls.change(
+        GroupsGrpc.getDeleteMethod(), request, SETTLING_TIMEOUT.toNanos(), Call.Kind.WRITE);
   }
 
   /// Changes the protocol of a running group, and waits until the group uses it. Watches, leases,
@@ -175,7 +183,9 @@ public final class Groups {
   /// would not form a quorum.
   public SwitchResult switchProtocol(String name, ProtocolSwitch target) {
     var request = target.requestFor(name);
-    var response = calls.run(task -> task.change(GroupsGrpc.getSwitchMethod(), request));
+    var response =
+        calls.change(
+            GroupsGrpc.getSwitchMethod(), request, Calls.CHANGE_WAIT, Call.Kind.IDEMPOTENT_WRITE);
     return new SwitchResult(
         response.getEra(), response.getProtocol(), response.getOptions(), response.getChanged());
   }
@@ -343,7 +353,12 @@ public final class Groups {
   }
 
   private List<GroupUsage> usage(ListGroupsRequest request) {
-    return calls.read(GroupsGrpc.getListMethod(), request).getGroupsList().stream()
+    var method = GroupsGrpc.getListMethod();
+    var response =
+        request.getSerializable()
+            ? calls.read(method, request)
+            : calls.readSettled(method, request);
+    return response.getGroupsList().stream()
         .map(each ->
             new GroupUsage(
                 new GroupStatus(

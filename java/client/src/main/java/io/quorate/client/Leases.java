@@ -6,11 +6,15 @@ import io.quorate.api.LeaseGrpc;
 import io.quorate.api.LeaseLeasesRequest;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseTimeToLiveRequest;
+import io.quorate.api.errors.Failure;
+import io.quorate.client.core.AdminSessions;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.KeyValueCalls;
+import io.quorate.client.core.Promise;
 import io.quorate.client.core.Renewals;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Grants, renews, revokes and inspects leases. The keys attached to a lease are deleted when it
 /// expires or is revoked. Calls fail like the calls of [QuorateClient].
@@ -53,7 +57,21 @@ public final class Leases {
   /// Revokes a lease and deletes its keys, all at one revision.
   public void revoke(long id) {
     var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-    write(LeaseGrpc.getLeaseRevokeMethod(), request);
+    var method = LeaseGrpc.getLeaseRevokeMethod();
+    calls.run(task ->
+        KeyValueCalls.write(task, method, request)
+            .recover(why ->
+                leavesOnlyAdminSessions(why.reason())
+                    ? AdminSessions.ofGroup(task).change(task, method, request)
+                    : Promise.failed(why)));
+  }
+
+  /// Whether the group has refused a session with a lease. An administrator can still revoke
+  /// leases, to end a session of ZooKeeper or to make room.
+  private static boolean leavesOnlyAdminSessions(@Nullable Failure why) {
+    return why == Failure.WRITE_IN_TREE
+        || why == Failure.NO_ROOM_FOR_SESSION
+        || why == Failure.NO_SPACE;
   }
 
   /// Returns the state of a lease; refused with `NOT_FOUND` if it does not exist.

@@ -42,14 +42,14 @@ public final class Maintenance {
   public long compact(long revision, boolean physical) {
     var request =
         CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build();
-    return calls.write(KVGrpc.getCompactMethod(), request).getHeader().getRevision();
+    return calls.maintain(KVGrpc.getCompactMethod(), request).getHeader().getRevision();
   }
 
   /// Returns the alarms that are raised in this client's group. [Groups#list] has the alarms of all
   /// groups.
   public List<Alarm> alarms() {
     var request = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
-    return calls.read(MaintenanceGrpc.getAlarmMethod(), request).getAlarmsList().stream()
+    return calls.readSettled(MaintenanceGrpc.getAlarmMethod(), request).getAlarmsList().stream()
         .map(Alarm::of)
         .toList();
   }
@@ -62,7 +62,7 @@ public final class Maintenance {
             .setMemberID(alarm.nodeId())
             .setAlarmValue(alarm.typeNumber())
             .build();
-    calls.write(MaintenanceGrpc.getAlarmMethod(), request);
+    calls.maintain(MaintenanceGrpc.getAlarmMethod(), request);
   }
 
   /// Releases storage that deleted and compacted data still occupy, on the node that answers.

@@ -1,12 +1,12 @@
 package io.quorate.client;
 
-import io.grpc.Status;
 import io.quorate.api.ClusterGrpc;
 import io.quorate.api.MemberAddRequest;
 import io.quorate.api.MemberListRequest;
 import io.quorate.api.MemberPromoteRequest;
 import io.quorate.api.MemberRemoveRequest;
 import io.quorate.api.MemberUpdateRequest;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ChangesRequest;
 import io.quorate.api.quorate.DrainMemberRequest;
 import io.quorate.api.quorate.GroupsGrpc;
@@ -14,6 +14,7 @@ import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.RetireRequest;
+import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Promise;
 import java.util.List;
@@ -34,13 +35,14 @@ public final class Membership {
   /// [Maintenance#members].
   public List<Member> list() {
     var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-    return Member.of(calls.read(ClusterGrpc.getMemberListMethod(), request).getMembersList());
+    return Member.of(
+        calls.readSettled(ClusterGrpc.getMemberListMethod(), request).getMembersList());
   }
 
   /// Adds a voter. Then start an empty node at these URLs with `--initial-cluster-state existing`.
   /// It counts in no quorum until it has caught up.
   ///
-  /// The call is not repeated. After [QuorateException.Unknown], look for the URLs in [#list].
+  /// After [QuorateException.Unknown], look for the URLs in [#list].
   public Member add(List<String> peerUrls) {
     return add(peerUrls, false);
   }
@@ -54,13 +56,13 @@ public final class Membership {
   private Member add(List<String> peerUrls, boolean isLearner) {
     var request =
         MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(isLearner).build();
-    return Member.of(calls.write(ClusterGrpc.getMemberAddMethod(), request).getMember());
+    return Member.of(calls.change(ClusterGrpc.getMemberAddMethod(), request).getMember());
   }
 
   /// Makes a learner a voter. Refused with `FAILED_PRECONDITION` until it has caught up.
   public void promote(long nodeId) {
     var request = MemberPromoteRequest.newBuilder().setID(nodeId).build();
-    calls.write(ClusterGrpc.getMemberPromoteMethod(), request);
+    calls.change(ClusterGrpc.getMemberPromoteMethod(), request);
   }
 
   /// Removes a member, and waits until no group needs it any more. Its node then stops for good.
@@ -71,20 +73,25 @@ public final class Membership {
   public void remove(long nodeId) {
     var request = MemberRemoveRequest.newBuilder().setID(nodeId).build();
     calls.run(task ->
-        task.change(ClusterGrpc.getMemberRemoveMethod(), request)
+        Calls.change(
+                task,
+                ClusterGrpc.getMemberRemoveMethod(),
+                request,
+                Calls.CHANGE_WAIT,
+                Call.Kind.IDEMPOTENT_WRITE)
             .then(
                 response -> Promise.done(),
                 why -> isRemovedByEarlierAttempt(why) ? Promise.done() : Promise.failed(why)));
   }
 
   private static boolean isRemovedByEarlierAttempt(CallError why) {
-    return why.is(Status.Code.NOT_FOUND) && why.effect() == CallError.Effect.UNKNOWN;
+    return why.reason() == Failure.MEMBER_NOT_FOUND && why.effect() == CallError.Effect.UNKNOWN;
   }
 
   /// Changes the URLs at which the other nodes reach a member.
   public void update(long nodeId, List<String> peerUrls) {
     var request = MemberUpdateRequest.newBuilder().setID(nodeId).addAllPeerURLs(peerUrls).build();
-    calls.write(ClusterGrpc.getMemberUpdateMethod(), request);
+    calls.change(ClusterGrpc.getMemberUpdateMethod(), request);
   }
 
   /// Begins to replace a member whose data are lost. A new id gets its role and its peer URLs. The
@@ -100,7 +107,7 @@ public final class Membership {
   public Replacement replace(String member, List<String> peerUrls) {
     var request =
         ReplaceMemberRequest.newBuilder().setMember(member).addAllPeerUrls(peerUrls).build();
-    var response = calls.write(MembersGrpc.getReplaceMethod(), request);
+    var response = calls.change(MembersGrpc.getReplaceMethod(), request);
     return new Replacement(response.getOldId(), response.getNewId());
   }
 
@@ -123,7 +130,7 @@ public final class Membership {
 
   private long mark(String member, boolean undoes) {
     var request = DrainMemberRequest.newBuilder().setMember(member).setUndo(undoes).build();
-    return calls.write(MembersGrpc.getDrainMethod(), request).getId();
+    return calls.change(MembersGrpc.getDrainMethod(), request).getId();
   }
 
   /// Stops the nodes of an old cluster that the present cluster has replaced through

@@ -87,6 +87,9 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   /// Returns a client whose writes take effect once, as they do by default. It shares the
   /// connections of this one.
   ///
+  /// That includes changes of users, roles, groups, members and alarms. A write for which the
+  /// cluster has no session is refused.
+  ///
   /// If the answer to a write is lost, the client repeats the write at other nodes until the
   /// timeout. Then it cancels the write, unless the write has taken effect. So
   /// [QuorateException.Unknown] occurs only if no node answers. With an etcd server, writes have no

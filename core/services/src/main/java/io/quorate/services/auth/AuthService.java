@@ -26,9 +26,9 @@ import io.quorate.api.quorate.EtcdMoveGrpc;
 import io.quorate.api.quorate.TenantRequest;
 import io.quorate.api.quorate.TenantResponse;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
+import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
@@ -66,7 +66,7 @@ final class AuthService {
       MethodTable.of(
           ApiMethod.of(AuthGrpc.getAuthEnableMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/enable")
-              .unary(atOnce(AuthService::enable)),
+              .unary(once(atOnce(AuthService::enable))),
           ApiMethod.of(AuthGrpc.getAuthDisableMethod(), Scope.CLUSTER, Right.ROOT)
               .at("auth/disable")
               .unary(change((_, _) -> new PolicyChange.Disable())),
@@ -76,7 +76,7 @@ final class AuthService {
           ApiMethod.of(AuthGrpc.getUserAddMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/user/add")
               .auditTarget((it, _) -> it.getName())
-              .unary(atOnce(AuthService::addUser)),
+              .unary(once(atOnce(AuthService::addUser))),
           ApiMethod.of(
                   AuthGrpc.getUserGetMethod(),
                   Scope.CLUSTER,
@@ -95,7 +95,7 @@ final class AuthService {
           ApiMethod.of(AuthGrpc.getUserChangePasswordMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/user/changepw")
               .auditTarget((it, _) -> it.getName())
-              .unary(afterBarrier(AuthService::changePassword)),
+              .unary(once(afterBarrier(AuthService::changePassword))),
           ApiMethod.of(AuthGrpc.getUserGrantRoleMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/user/grant")
               .auditTarget((it, _) -> it.getUser() + " " + it.getRole())
@@ -135,14 +135,16 @@ final class AuthService {
               .at("auth/role/grant")
               .auditTarget((it, _) -> it.getName())
               .unary(
-                  afterBarrier((service, call) ->
-                      service.inGroup(call, call.request.getName(), service::grant))),
+                  once(
+                      afterBarrier((service, call) ->
+                          service.inGroup(call, call.request.getName(), service::grant)))),
           ApiMethod.of(AuthGrpc.getRoleRevokePermissionMethod(), Scope.ABOUT_GROUP, Right.OWNER)
               .at("auth/role/revoke")
               .auditTarget((it, _) -> it.getRole())
               .unary(
-                  afterBarrier((service, call) ->
-                      service.inGroup(call, call.request.getRole(), service::revoke))),
+                  once(
+                      afterBarrier((service, call) ->
+                          service.inGroup(call, call.request.getRole(), service::revoke)))),
           ApiMethod.of(EtcdMoveGrpc.getTenantMethod(), Scope.ABOUT_GROUP, Right.OWNER_READS)
               .unary(afterBarrier((service, call) -> service.inGroup(call, "", service::tenant))));
 
@@ -201,6 +203,25 @@ final class AuthService {
         service.served.afterBarrier(reply, () -> service.begin(metadata, request, reply, then));
   }
 
+  /// A handler that gives a repeated change its earlier outcome, and passes any other to `first`.
+  private static <T> ApiMethod.Handler<AuthService, T> once(
+      ApiMethod.Handler<AuthService, T> first) {
+    return (service, metadata, request, reply) ->
+        NumberedChange.of(metadata)
+            .begin(
+                service.served,
+                ServedGroup.replyTo(
+                    reply, earlier -> service.answer(metadata.caller().home(), earlier, reply)),
+                () -> first.handle(service, metadata, request, reply));
+  }
+
+  /// Answers a change when the groups that it concerns have raised their minimum policy versions.
+  ///
+  /// @param home the tenant's group, or [User#NO_HOME] for all groups
+  private void answer(int home, Outcome outcome, Rpc.Reply reply) {
+    minVersions.whenRaised(home, () -> served.answer(outcome, reply), reply::fail);
+  }
+
   private <T> void begin(
       Rpc.Metadata metadata, T request, Rpc.Reply reply, BiConsumer<AuthService, Call<T>> then) {
     int home = metadata.caller().home();
@@ -218,7 +239,8 @@ final class AuthService {
 
   private static <T> ApiMethod.Handler<AuthService, T> change(
       BiFunction<T, PolicyView, PolicyChange> change) {
-    return atOnce((service, call) -> service.propose(call, change.apply(call.request, call.view)));
+    return once(
+        atOnce((service, call) -> service.propose(call, change.apply(call.request, call.view))));
   }
 
   private ResponseHeader header() {
@@ -302,10 +324,7 @@ final class AuthService {
   }
 
   private void tenant(Call<TenantRequest> call, int home) {
-    if (!hasTenants()) {
-      call.reply.fail(Failure.TENANTS_NOT_READY);
-      return;
-    }
+
     var policy = minVersions.policy();
     var tenant = policy.tenant(home);
     var caller = call.metadata.caller().permit().user();
@@ -325,10 +344,6 @@ final class AuthService {
             .setUsers(ByteString.copyFrom(TenantUsers.CODEC.encode(all).asByteBuffer())));
   }
 
-  private boolean hasTenants() {
-    return FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel());
-  }
-
   // The methods below change users, roles and the status of authentication.
 
   /// Turns authentication on. A tenant's call succeeds without a change, because authentication is
@@ -344,9 +359,17 @@ final class AuthService {
   private void addUser(Call<AuthUserAddRequest> call) {
     var name = call.view.userName(call.request.getName());
     if (call.request.getOptions().getNoPassword()) {
-      propose(call, new PolicyChange.AddUser(name, null));
+      Logins.whenUserMayStart(
+          served, name, start -> propose(call, new PolicyChange.AddUser(name, null, start)));
     } else {
-      hash(call, call.request.getPassword(), hash -> new PolicyChange.AddUser(name, hash));
+      Logins.whenUserMayStart(
+          served,
+          name,
+          start ->
+              hash(
+                  call,
+                  call.request.getPassword(),
+                  hash -> new PolicyChange.AddUser(name, hash, start)));
     }
   }
 
@@ -437,18 +460,14 @@ final class AuthService {
   /// This node may have checked the caller against an outdated policy, so the group `default`
   /// checks the caller again when it applies the change.
   private void propose(Call<?> call, PolicyChange change) {
-    var command = change.command();
+    var command = NumberedChange.of(call.metadata).number(change.command());
     if (command.request().length() > Policy.MAX_RECORD_BYTES) {
       call.reply.fail(Failure.POLICY_TOO_LARGE);
       return;
     }
     var policy = minVersions.policy();
     int home = policy.homeOf(change, served.store().groups());
-    boolean adds = change instanceof PolicyChange.AddUser || change instanceof PolicyChange.AddRole;
-    if ((call.view.isOfTenant() || (adds && home != User.NO_HOME)) && !hasTenants()) {
-      call.reply.fail(Failure.TENANTS_NOT_READY);
-      return;
-    }
+
     long before = policy.versionOf(User.NO_HOME);
     var reply = call.reply;
     var answer =
@@ -463,10 +482,10 @@ final class AuthService {
                   outcome instanceof Outcome.Done
                       && minVersions.policy().versionOf(User.NO_HOME) == before;
               int awaited = staysInHome && !call.view.isOfTenant() ? home : call.view.home();
-              minVersions.whenRaised(awaited, () -> served.answer(outcome, reply), reply::fail);
+              answer(awaited, outcome, reply);
             });
     var encoded =
         command.by(call.metadata.caller().authority(Node.DEFAULT_GROUP, command)).encode();
-    served.group().propose(encoded, answer);
+    served.group().propose(encoded, NumberedChange.unwrapping(answer));
   }
 }

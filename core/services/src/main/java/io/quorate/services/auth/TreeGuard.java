@@ -51,7 +51,8 @@ public final class TreeGuard {
       List.of(
           ("AuthStatus Authenticate UserGet UserList RoleGet RoleList Status Alarm Defragment"
                + " MoveLeader Downgrade MemberList MemberPromote MemberRemove Changes Drain Retire"
-               + " List Overview Activity Create Switch Resolve Takeovers State Stop Start")
+               + " List Overview Activity Create Switch Resolve Takeovers State Stop Start"
+               + " OpenAdmin SettleAdmin")
               .split(" "));
 
   /// The methods that are called in one group, but concern all groups because they give a new node

@@ -14,11 +14,13 @@ import io.quorate.base.MalformedException;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.commit.Participants;
+import io.quorate.services.commit.Suspension;
 import io.quorate.services.directory.GroupSettingsMessages;
 import io.quorate.services.directory.NewGroups;
 import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.LoadingReplica;
+import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
@@ -32,6 +34,7 @@ import io.quorate.store.cluster.directory.RestoreStep;
 import io.quorate.store.cluster.restore.GroupLoader;
 import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.OptionalInt;
@@ -79,10 +82,15 @@ public final class RestoreService {
   }
 
   private void begin(Rpc.Metadata metadata, BeginRestoreRequest request, Rpc.Reply reply) {
+    var change = NumberedChange.of(metadata);
+    change.begin(served, whenBegun(reply), () -> begin(change, request, reply));
+  }
+
+  private void begin(NumberedChange change, BeginRestoreRequest request, Rpc.Reply reply) {
     served.afterBarrier(
         reply,
         () -> {
-          var caller = metadata.caller();
+          var caller = change.caller();
           if (TenantRestores.isOfTenant(caller) && !tenants.admitsBegin(request, reply)) {
             return;
           }
@@ -96,7 +104,7 @@ public final class RestoreService {
                     request.getReplace(),
                     request.getRecoveredGroup(),
                     TenantRestores.isOfTenant(caller) ? caller.home() : 0);
-            begin(caller, step, reply);
+            propose(change, step, whenBegun(reply));
           }
         });
   }
@@ -113,16 +121,16 @@ public final class RestoreService {
             .toList();
   }
 
-  private void begin(Caller caller, RestoreStep.Begin step, Rpc.Reply reply) {
-    Consumer<Outcome.Done> answer =
+  private Callback<Outcome> whenBegun(Rpc.Reply reply) {
+    return whenDone(
+        reply,
         done ->
             reply.complete(
                 BeginRestoreResponse.newBuilder()
                     .setHeader(served.header(done.revision()))
                     .setId((int) done.position())
                     .setFeatureLevel((int) served.store().featureLevel())
-                    .setWallMillis(served.node().wallMillis()));
-    propose(caller, step, reply, answer);
+                    .setWallMillis(served.node().wallMillis())));
   }
 
   /// Completes the settings of a group that is to be restored. By default, it inherits the
@@ -193,25 +201,30 @@ public final class RestoreService {
   /// Finishes a restore if this node's replica has applied all parts. A replica applies only
   /// decided entries, so a quorum then has all parts on disk.
   private void finish(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
-    var step = new RestoreStep.Finish(request.getId());
+    var change = NumberedChange.of(metadata);
+    int id = request.getId();
     findReplica(
-        metadata.caller(),
-        request.getId(),
+        change.caller(),
+        id,
         reply,
         replica ->
-            replica
-                .group()
-                .barrier(
-                    Callback.of(
-                        _ -> {
-                          if (replica.isComplete()) {
-                            whenReplaceable(
-                                request.getId(), reply, () -> end(metadata.caller(), step, reply));
-                          } else {
-                            reply.fail(Failure.PARTS_MISSING);
-                          }
-                        },
-                        reply::fail)));
+            change.begin(served, whenEnded(reply), () -> finish(change, id, replica, reply)));
+  }
+
+  private void finish(NumberedChange change, int id, LoadingReplica replica, Rpc.Reply reply) {
+    Runnable replace = () -> propose(change, new RestoreStep.Finish(id), whenEnded(reply));
+    replica
+        .group()
+        .barrier(
+            Callback.of(
+                _ -> {
+                  if (replica.isComplete()) {
+                    whenReplaceable(id, reply, replace);
+                  } else {
+                    reply.fail(Failure.PARTS_MISSING);
+                  }
+                },
+                reply::fail));
   }
 
   /// Runs `then` when the group that a restore replaces has settled its transactions. A recovery
@@ -226,14 +239,19 @@ public final class RestoreService {
     if (replaced == null) {
       then.run();
     } else {
-      new Replacement(served.node(), participants, replaced.number(), restored, reply, then)
-          .begin();
+      var suspend = Command.ofNumber(TransactionCommands.SUSPEND, restored);
+      new Suspension(served.node(), participants, replaced.number(), suspend, reply, then).begin();
     }
   }
 
   private void cancel(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
     var caller = metadata.caller();
-    Runnable cancel = () -> end(caller, new RestoreStep.Cancel(request.getId()), reply);
+    Runnable cancel =
+        () ->
+            propose(
+                new NumberedChange(caller, null),
+                new RestoreStep.Cancel(request.getId()),
+                whenEnded(reply));
     if (tenants.mayUse(caller, request.getId())) {
       cancel.run();
     } else {
@@ -249,8 +267,8 @@ public final class RestoreService {
     }
   }
 
-  private void end(Caller caller, RestoreStep step, Rpc.Reply reply) {
-    propose(caller, step, reply, _ -> groups.whenCurrent(() -> answer(reply)));
+  private Callback<Outcome> whenEnded(Rpc.Reply reply) {
+    return whenDone(reply, _ -> groups.whenCurrent(() -> answer(reply)));
   }
 
   /// Finds the local replica of a group that is being restored, even if this node has not heard of
@@ -281,9 +299,11 @@ public final class RestoreService {
             }));
   }
 
-  private void propose(
-      Caller caller, RestoreStep step, Rpc.Reply reply, Consumer<Outcome.Done> then) {
-    served.propose(caller, GroupChanges.command(step), whenDone(reply, then));
+  private void propose(NumberedChange change, RestoreStep step, Callback<Outcome> call) {
+    served.propose(
+        change.caller(),
+        change.number(GroupChanges.command(step)),
+        NumberedChange.unwrapping(call));
   }
 
   private Callback<Outcome> whenDone(Rpc.Reply reply, Consumer<Outcome.Done> then) {

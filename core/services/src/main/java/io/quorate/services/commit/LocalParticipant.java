@@ -69,6 +69,11 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
       case Step.FindHeld(var prepares) ->
           group.afterBarrier(call, () -> call.onResult(findHeld(prepares)));
       case Step.ListOpen _ -> listOpen(call);
+      case Step.RecallAll _ ->
+          call.onResult(
+              done(
+                  Suspension.DECISIONS.encode(
+                      List.copyOf(group.store().transactions().decisions()))));
       case Step.Recall(var id, int participant) -> call.onResult(decision(id, participant));
     }
   }

@@ -41,6 +41,14 @@ public final class Participants {
     participant.take(new Step.Propose(command), call);
   }
 
+  /// Returns the replica of a group on one node. Its steps fail if that node has none.
+  Participant replicaOn(long node, int number) {
+    var here = groups.numbered(number);
+    return here != null && node == here.node().id()
+        ? new LocalParticipant(here)
+        : new RemoteParticipant(number, groups.nameOf(number), forwarder.only(node));
+  }
+
   private Participant remote(int number) {
     return new RemoteParticipant(number, groups.nameOf(number), forwarder);
   }

@@ -38,7 +38,7 @@ public final class TransactionEnd {
   /// Whether a transaction is still undecided after a request to settle it, so that its coordinator
   /// may yet decide. After any other answer to that request, the coordinator has decided or never
   /// will.
-  static boolean isOpen(Outcome settled) {
+  public static boolean isOpen(Outcome settled) {
     return settled instanceof Outcome.Failed(var why)
         && why != Failure.SESSION_ENDED
         && why != Failure.ACKNOWLEDGED;

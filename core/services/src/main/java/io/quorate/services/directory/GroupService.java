@@ -8,10 +8,16 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
+import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.auth.MinPolicyVersions;
+import io.quorate.services.commit.Participants;
+import io.quorate.services.commit.Suspension;
 import io.quorate.services.groups.GroupRegistry;
+import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
@@ -57,51 +63,92 @@ public final class GroupService {
   private final GroupRegistry groups;
 
   private final MinPolicyVersions minVersions;
+  private final Participants participants;
 
-  public GroupService(ServedGroup served, GroupRegistry groups, MinPolicyVersions minVersions) {
+  public GroupService(
+      ServedGroup served,
+      GroupRegistry groups,
+      MinPolicyVersions minVersions,
+      Participants participants) {
+    this.participants = participants;
     this.minVersions = minVersions;
     this.served = served;
     this.groups = groups;
   }
 
   private void create(Rpc.Metadata metadata, CreateGroupRequest request, Rpc.Reply reply) {
+    var change = NumberedChange.of(metadata);
+    var settings = request.getSettings();
+    var call =
+        whenDone(
+            reply,
+            header ->
+                reply.complete(
+                    CreateGroupResponse.newBuilder()
+                        .setHeader(header)
+                        .setHasRates(hasRates(settings))));
+    Runnable create =
+        () -> {
+          var creation = new NewGroups(served).of(request, reply);
+          if (creation != null) {
+            propose(
+                change,
+                Command.of(GroupChanges.CREATE, GroupChanges.CreateGroup.CODEC.encode(creation)),
+                call);
+          }
+        };
+    change.begin(served, call, () -> whenZonesAreKnown(settings, create));
+  }
+
+  private static boolean hasRates(GroupSettings settings) {
+    return settings.hasMaxCalls() || settings.hasMaxWriteBytes();
+  }
+
+  private void whenZonesAreKnown(GroupSettings settings, Runnable then) {
     var plan = served.store().plan();
     boolean knowsZones =
         plan.topology().zones().keySet().containsAll(served.node().members().nodes().keySet());
-    if (knowsZones || request.getSettings().getZones().getNamesCount() == 0) {
-      createNow(metadata, request, reply);
+    if (knowsZones || settings.getZones().getNamesCount() == 0) {
+      then.run();
     } else {
       // The creation waits a moment, because the request names zones, and nodes that have just
       // started may not have reported theirs yet.
-      served.node().after(ZONE_WAIT_NANOS, () -> createNow(metadata, request, reply));
+      served.node().after(ZONE_WAIT_NANOS, then);
     }
-  }
-
-  private void createNow(Rpc.Metadata metadata, CreateGroupRequest request, Rpc.Reply reply) {
-    var creation = new NewGroups(served).of(request, reply);
-    if (creation == null) {
-      return;
-    }
-    propose(
-        metadata.caller(),
-        Command.of(GroupChanges.CREATE, GroupChanges.CreateGroup.CODEC.encode(creation)),
-        header ->
-            reply.complete(
-                CreateGroupResponse.newBuilder()
-                    .setHeader(header)
-                    .setHasSettings(request.hasSettings())
-                    .setLocalReadsMillis(request.getLocalReadsMillis())
-                    .setHasRates(creation.setup().changesRates())
-                    .setHasZones(creation.setup().changesZoning())),
-        reply);
   }
 
   /// Changes the settings of a group. If the owner changes, the call is answered only when the
   /// former owner has lost its rights everywhere.
   private void configure(Rpc.Metadata metadata, ConfigureGroupRequest request, Rpc.Reply reply) {
+    var settings = request.getSettings();
+    var call =
+        whenDone(
+            reply,
+            header -> {
+              Runnable answer =
+                  () ->
+                      reply.complete(
+                          ConfigureGroupResponse.newBuilder()
+                              .setHeader(header)
+                              .setHasRates(hasRates(settings)));
+              if (settings.hasOwner()) {
+                minVersions.whenRaised(answer, reply::fail);
+              } else {
+                groups.whenCurrent(answer);
+              }
+            });
+    var change = NumberedChange.of(metadata);
+    change.begin(served, call, () -> configure(change, request, reply, call));
+  }
+
+  private void configure(
+      NumberedChange change,
+      ConfigureGroupRequest request,
+      Rpc.Reply reply,
+      Callback<Outcome> call) {
     GroupSetup setup;
     try {
-      setup = GroupSettingsMessages.setupOf(request.getSettings(), served.store().featureLevel());
+      setup = GroupSettingsMessages.setupOf(request.getSettings());
       var directory = served.store().groups();
       var present = directory.zoningOf(directory.numberOf(request.getName()).orElse(0));
       if (setup.changesZoning()) {
@@ -111,26 +158,9 @@ public final class GroupService {
       reply.fail(Failure.INVALID_REQUEST, "quorate: " + e.getMessage());
       return;
     }
-    var change =
-        GroupChanges.SetUpGroup.CODEC.encode(new GroupChanges.SetUpGroup(request.getName(), setup));
+    var asked = new GroupChanges.SetUpGroup(request.getName(), setup);
     propose(
-        metadata.caller(),
-        Command.of(GroupChanges.SET_UP, change),
-        header -> {
-          Runnable answer =
-              () ->
-                  reply.complete(
-                      ConfigureGroupResponse.newBuilder()
-                          .setHeader(header)
-                          .setHasRates(setup.changesRates())
-                          .setHasZones(setup.changesZoning()));
-          if (setup.owner() == null) {
-            groups.whenCurrent(answer);
-          } else {
-            minVersions.whenRaised(answer, reply::fail);
-          }
-        },
-        reply);
+        change, Command.of(GroupChanges.SET_UP, GroupChanges.SetUpGroup.CODEC.encode(asked)), call);
   }
 
   private void delete(Rpc.Metadata metadata, DeleteGroupRequest request, Rpc.Reply reply) {
@@ -140,33 +170,56 @@ public final class GroupService {
           "quorate: the group %s cannot be deleted".formatted(GroupEntry.DEFAULT));
       return;
     }
-    if (request.getForce()) {
-      served.afterBarrier(reply, () -> deleteByForce(metadata.caller(), request.getName(), reply));
-      return;
-    }
+    var change = NumberedChange.of(metadata);
+    Runnable delete =
+        request.getForce()
+            ? () ->
+                served.afterBarrier(reply, () -> deleteByForce(change, request.getName(), reply))
+            : () -> deleteIfIdle(change, request.getName(), reply);
+    change.begin(served, whenDeleted(reply), delete);
+  }
+
+  private void deleteIfIdle(NumberedChange change, String name, Rpc.Reply reply) {
+    // A plain deletion takes effect when the group closes. The node finishes it on its own
+    // authority, even if the caller loses its rights meanwhile.
+    boolean isPlain = change.sequence() == null;
+    var close =
+        isPlain ? Command.of(TransactionCommands.CLOSE, Bytes.EMPTY) : suspension(change, false);
     groups.find(
-        request.getName(),
+        name,
         reply::fail,
         services -> {
           if (services == null) {
             reply.fail(Failure.GROUP_NOT_FOUND);
           } else {
             endTransactions(
-                metadata.caller(),
+                change.caller(),
                 services,
+                close,
                 served.node().now(),
                 reply,
-                // The node finishes the deletion on its own authority. The closed group is as good
-                // as deleted, even if the caller loses its rights meanwhile.
-                () -> delete(Caller.NODE, services.name(), services.number(), reply));
+                () ->
+                    remove(
+                        isPlain ? NumberedChange.OF_NODE : change, name, services.number(), reply));
           }
         });
   }
 
+  private static Command suspension(NumberedChange change, boolean isForced) {
+    var deletion = new TransactionCommands.Deletion(change.id(), isForced);
+    return Command.of(
+        TransactionCommands.SUSPEND_FOR_DELETION,
+        TransactionCommands.Deletion.CODEC.encode(deletion));
+  }
+
   /// Waits until no transaction across groups needs the group, and closes it for further ones.
   private void endTransactions(
-      Caller caller, ServedGroup deleted, long since, Rpc.Reply reply, Runnable then) {
-    var close = Command.of(TransactionCommands.CLOSE, Bytes.EMPTY);
+      Caller caller,
+      ServedGroup deleted,
+      Command close,
+      long since,
+      Rpc.Reply reply,
+      Runnable then) {
     var call =
         ServedGroup.replyTo(
             reply,
@@ -180,7 +233,7 @@ public final class GroupService {
                     .node()
                     .after(
                         CLOSE_RETRY_NANOS,
-                        () -> endTransactions(caller, deleted, since, reply, then));
+                        () -> endTransactions(caller, deleted, close, since, reply, then));
               } else {
                 served.answer(outcome, reply);
               }
@@ -188,35 +241,52 @@ public final class GroupService {
     deleted.authorize(caller, close, call, encoded -> deleted.group().propose(encoded, call));
   }
 
-  private void deleteByForce(Caller caller, String name, Rpc.Reply reply) {
+  private void deleteByForce(NumberedChange change, String name, Rpc.Reply reply) {
     var entry = served.store().groups().named(name);
     if (entry == null) {
       reply.fail(Failure.GROUP_NOT_FOUND);
-    } else {
-      delete(caller, name, entry.number(), reply);
+      return;
     }
-  }
-
-  private void delete(Caller caller, String name, int group, Rpc.Reply reply) {
-    propose(
-        caller,
-        Command.of(GroupChanges.DELETE, GroupDeletion.CODEC.encode(new GroupDeletion(name, group))),
-        header -> reply.complete(DeleteGroupResponse.newBuilder().setHeader(header)),
-        reply);
-  }
-
-  private void propose(
-      Caller caller, Command command, Consumer<ResponseHeader> done, Rpc.Reply reply) {
-    var call =
-        ServedGroup.replyTo(
+    // Nodes of 0.9.0 know only the suspension for a restore, which ends by itself within seconds.
+    var command =
+        FeatureLevel.NUMBERED_CHANGES.isReachedAt(served.store().featureLevel())
+            ? suspension(change, true)
+            : Command.ofNumber(TransactionCommands.SUSPEND, entry.number());
+    new Suspension(
+            served.node(),
+            participants,
+            entry.number(),
+            command,
             reply,
-            outcome -> {
-              if (outcome instanceof Outcome.Done(long revision, _, _)) {
-                done.accept(served.header(revision));
-              } else {
-                served.answer(outcome, reply);
-              }
-            });
-    served.propose(caller, command, call);
+            () -> remove(change, name, entry.number(), reply))
+        .begin();
+  }
+
+  private void remove(NumberedChange change, String name, int group, Rpc.Reply reply) {
+    propose(
+        change,
+        Command.of(GroupChanges.DELETE, GroupDeletion.CODEC.encode(new GroupDeletion(name, group))),
+        whenDeleted(reply));
+  }
+
+  private Callback<Outcome> whenDeleted(Rpc.Reply reply) {
+    return whenDone(
+        reply, header -> reply.complete(DeleteGroupResponse.newBuilder().setHeader(header)));
+  }
+
+  private void propose(NumberedChange change, Command command, Callback<Outcome> call) {
+    served.propose(change.caller(), change.number(command), NumberedChange.unwrapping(call));
+  }
+
+  private Callback<Outcome> whenDone(Rpc.Reply reply, Consumer<ResponseHeader> done) {
+    return ServedGroup.replyTo(
+        reply,
+        outcome -> {
+          if (outcome instanceof Outcome.Done(long revision, _, _)) {
+            done.accept(served.header(revision));
+          } else {
+            served.answer(outcome, reply);
+          }
+        });
   }
 }

@@ -26,9 +26,8 @@ public final class GroupSettingsMessages {
 
   /// Converts the settings of a group from the API's message to a `GroupSetup` for the directory.
   ///
-  /// @param level the feature level of the group `default`
   /// @throws IllegalArgumentException with a message for the client if a value is not valid
-  static GroupSetup setupOf(GroupSettings settings, long level) {
+  static GroupSetup setupOf(GroupSettings settings) {
     var rates =
         new Rates(
             settings.hasMaxCalls() ? Math.max(0, settings.getMaxCalls()) : -1,

@@ -49,8 +49,7 @@ public final class NewGroups {
       return null;
     }
     try {
-      var setup =
-          GroupSettingsMessages.setupOf(request.getSettings(), served.store().featureLevel());
+      var setup = GroupSettingsMessages.setupOf(request.getSettings());
       var limits = setup.appliedTo(GroupLimits.OF_NODE);
       var zoning = limits.zoning();
       GroupSettingsMessages.check(zoning, request.getName());

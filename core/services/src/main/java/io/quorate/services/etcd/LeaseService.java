@@ -13,7 +13,7 @@ import io.quorate.node.messages.LeaseState;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.LeaderlessStreams;
-import io.quorate.services.groups.ReplicatedMemory;
+import io.quorate.services.groups.ReplicatedMemory.Kind;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.rpc.ApiMethod;
@@ -80,7 +80,9 @@ final class LeaseService {
 
   private void grant(Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply) {
     quota.admit(
-        asked, reply, () -> admitTtl(asked, reply, ttl -> grant(ttl, asked.id(), metadata, reply)));
+        asked,
+        reply,
+        () -> admitTtl(Kind.LEASES, asked, reply, ttl -> grant(ttl, asked.id(), metadata, reply)));
   }
 
   /// Opens a session, possibly with a new lease. Even a group that has reached its quota keeps some
@@ -90,11 +92,16 @@ final class LeaseService {
     Runnable withNewLease =
         () ->
             admitTtl(
-                asked, reply, ttl -> served.sessions().open(metadata.caller(), pick(), ttl, reply));
+                Kind.SESSIONS,
+                asked,
+                reply,
+                ttl -> served.sessions().open(metadata.caller(), pick(), ttl, reply));
 
     if (request.getTtl() == 0 && request.getLeaseId() != 0) {
       admitGrowth(
-          reply, () -> served.sessions().open(metadata.caller(), request.getLeaseId(), 0, reply));
+          Kind.SESSIONS,
+          reply,
+          () -> served.sessions().open(metadata.caller(), request.getLeaseId(), 0, reply));
     } else if (request.getTtl() <= 0 || request.getLeaseId() != 0) {
       reply.fail(
           Failure.INVALID_REQUEST,
@@ -110,19 +117,20 @@ final class LeaseService {
   /// lease, and otherwise fails the call.
   ///
   /// @param then takes the TTL in seconds with which the caller may grant a lease
-  private void admitTtl(Request.LeaseGrant asked, Rpc.Reply reply, LongConsumer then) {
+  private void admitTtl(Kind kind, Request.LeaseGrant asked, Rpc.Reply reply, LongConsumer then) {
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       reply.fail(Failure.LEASE_TTL_TOO_LARGE);
     } else {
-      admitGrowth(reply, () -> then.accept(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds())));
+      admitGrowth(
+          kind, reply, () -> then.accept(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds())));
     }
   }
 
-  private void admitGrowth(Rpc.Reply reply, Runnable then) {
-    if (served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS)) {
+  private void admitGrowth(Kind kind, Rpc.Reply reply, Runnable then) {
+    if (served.mayGrow(kind)) {
       then.run();
     } else {
-      reply.fail(Failure.TOO_MANY_LEASES);
+      reply.fail(kind == Kind.LEASES ? Failure.TOO_MANY_LEASES : Failure.NO_ROOM_FOR_SESSION);
     }
   }
 

@@ -78,6 +78,9 @@ public final class AnswerBudget {
   /// one that acknowledges at least as many bytes of answers as it may add.
   boolean fits(Caller caller, SessionId.Sequence sequence, boolean isSettling) {
     var sessions = served.store().subject(Sessions.class);
+    if (sessions.adminTtls().containsKey(sequence.session().number())) {
+      return true; // the number of admin sessions is limited, and each stores only one answer
+    }
     long user = userOf(caller);
     long free = WriteLimits.MAX_ANSWER_BYTES - sessions.answerBytes() - underWay;
     long needed = 0;

@@ -1,7 +1,6 @@
 package io.quorate.services.groups;
 
 import io.quorate.api.errors.WriteLimits;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.accounts.AccountTree;
 import io.quorate.base.accounts.Prices;
 import io.quorate.node.GroupTasks;
@@ -25,15 +24,19 @@ public final class ReplicatedMemory {
 
   /// The kinds of replicated state that a request may add.
   public enum Kind {
-    LEASES_AND_SESSIONS,
+    /// The leases that have no session.
+    LEASES,
+    /// The sessions with their leases. As a kind of their own, they have room that other leases
+    /// cannot take.
+    SESSIONS,
     STORED_ANSWERS,
     TRANSACTIONS;
 
     long bytesIn(KvStore store) {
       var sessions = store.subject(Sessions.class);
       return switch (this) {
-        case LEASES_AND_SESSIONS ->
-            Prices.LEASE_BYTES * (store.leases().ttls().size() + sessions.count());
+        case LEASES -> Prices.LEASE_BYTES * (store.leases().ttls().size() - sessions.leaseCount());
+        case SESSIONS -> Prices.LEASE_BYTES * (sessions.leaseCount() + sessions.count());
         case STORED_ANSWERS -> sessions.answerBytes();
         case TRANSACTIONS -> store.transactions().heapBytes();
       };
@@ -65,8 +68,7 @@ public final class ReplicatedMemory {
   }
 
   private void reportIfShort(ServedGroup group) {
-    if (!partOf(group).fits(0)
-        && FeatureLevel.REVISION_FLOOR.isReachedAt(group.store().featureLevel())) {
+    if (!partOf(group).fits(0)) {
       group.group().reportLackOfMemory();
     }
   }
@@ -83,11 +85,10 @@ public final class ReplicatedMemory {
   }
 
   private long measure(ServedGroup group) {
-    var store = group.store();
-    long bytes =
-        Kind.LEASES_AND_SESSIONS.bytesIn(store)
-            + Kind.STORED_ANSWERS.bytesIn(store)
-            + Kind.TRANSACTIONS.bytesIn(store);
+    long bytes = 0;
+    for (var kind : Kind.values()) {
+      bytes += kind.bytesIn(group.store());
+    }
     partOf(group).set(bytes);
     return bytes;
   }

@@ -121,11 +121,28 @@ public final class SessionService {
   ///
   /// @param ttlSeconds the TTL with which the lease is to be granted; 0 if the lease already exists
   public void open(Caller caller, long lease, long ttlSeconds, Rpc.Reply reply) {
-    long salt = served.node().random().nextLong() >>> (Long.SIZE - SessionId.SALT_BITS);
-    var open = new SessionCommands.Open(lease, salt, ttlSeconds);
+    var open = new SessionCommands.Open(lease, newSalt(), ttlSeconds);
     var command = Command.of(SessionCommands.OPEN, SessionCommands.Open.CODEC.encode(open));
+    served.propose(caller, command, whenOpened(open, reply));
+  }
+
+  /// Opens an admin session.
+  ///
+  /// @param limit the number of admin sessions that the group keeps
+  void openAdmin(Caller caller, long ttlSeconds, int limit, Rpc.Reply reply) {
+    var open = new SessionCommands.OpenAdmin(newSalt(), ttlSeconds, limit);
+    var command =
+        Command.of(SessionCommands.OPEN_ADMIN, SessionCommands.OpenAdmin.CODEC.encode(open));
     served.propose(
-        caller, command, ServedGroup.replyTo(reply, outcome -> onOpened(open, outcome, reply)));
+        caller, command, whenOpened(new SessionCommands.Open(0, open.salt(), ttlSeconds), reply));
+  }
+
+  private long newSalt() {
+    return served.node().random().nextLong() >>> (Long.SIZE - SessionId.SALT_BITS);
+  }
+
+  private Callback<Outcome> whenOpened(SessionCommands.Open open, Rpc.Reply reply) {
+    return ServedGroup.replyTo(reply, outcome -> onOpened(open, outcome, reply));
   }
 
   private void onOpened(SessionCommands.Open open, Outcome outcome, Rpc.Reply reply) {
@@ -133,11 +150,9 @@ public final class SessionService {
       served.answer(outcome, reply);
       return;
     }
-    // The session's id uses the stored salt, because the store ignores the proposed salt below the
-    // feature level that introduces salts.
-    long salt = stored().saltOf(done.position()).orElse(open.salt());
     var session =
-        new SessionId(served.node().members().cluster() ^ salt, served.number(), done.position());
+        new SessionId(
+            served.node().members().cluster() ^ open.salt(), served.number(), done.position());
     reply.complete(
         OpenSessionResponse.newBuilder()
             .setHeader(served.header(done.revision()))
@@ -146,7 +161,7 @@ public final class SessionService {
             .setTtl(open.ttlSeconds()));
   }
 
-  private void settle(Rpc.Metadata metadata, SettleRequest request, Rpc.Reply reply) {
+  void settle(Rpc.Metadata metadata, SettleRequest request, Rpc.Reply reply) {
     var sequence =
         sequence(request.getSession(), request.getSequence(), request.getAcknowledged(), reply);
     if (sequence != null) {

@@ -23,6 +23,7 @@ import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.cluster.directory.Seat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's `Cluster` (etcd-C2 to C9, C13, C14). Its clients see roles, not eras: an added voter is
@@ -96,20 +97,23 @@ final class ClusterService {
     if (!areValid(request.getPeerURLsList(), reply)) {
       return;
     }
-    long id = planner.newId();
     var urls = PeerUrls.sorted(request.getPeerURLsList());
-    var added =
-        Member.newBuilder().setID(id).addAllPeerURLs(urls).setIsLearner(request.getIsLearner());
     var result =
         replyTo(
             metadata,
             reply,
-            () ->
+            PlanChange.Add.class,
+            added ->
                 reply.complete(
                     MemberAddResponse.newBuilder()
                         .setHeader(served.header(0))
-                        .setMember(added)
+                        .setMember(
+                            Member.newBuilder()
+                                .setID(added.node())
+                                .addAllPeerURLs(added.peerUrls())
+                                .setIsLearner(added.isLearner()))
                         .addAllMembers(members())));
+    long id = planner.newId();
     planner.consider(
         result,
         check -> {
@@ -127,7 +131,8 @@ final class ClusterService {
         replyTo(
             metadata,
             reply,
-            () ->
+            PlanChange.Promote.class,
+            _ ->
                 reply.complete(
                     MemberPromoteResponse.newBuilder()
                         .setHeader(served.header(0))
@@ -164,7 +169,11 @@ final class ClusterService {
                     .setHeader(served.header(0))
                     .addAllMembers(members().stream().filter(each -> each.getID() != id).toList()));
     var result =
-        replyTo(metadata, reply, () -> planner.await(isGone, "the removal", reply, answer));
+        replyTo(
+            metadata,
+            reply,
+            PlanChange.Remove.class,
+            _ -> planner.await(isGone, "the removal", reply, answer));
     planner.consider(
         result,
         check -> {
@@ -172,7 +181,7 @@ final class ClusterService {
           if (seat == null) {
             reply.fail(Failure.MEMBER_NOT_FOUND);
           } else if (seat.isLeaving()) {
-            result.onPlanned();
+            planner.skip(new PlanChange.Remove(id), result);
           } else {
             planner.proposeWithout(id, check, new PlanChange.Remove(id), result);
           }
@@ -187,7 +196,8 @@ final class ClusterService {
         replyTo(
             metadata,
             reply,
-            () ->
+            PlanChange.Update.class,
+            _ ->
                 reply.complete(
                     MemberUpdateResponse.newBuilder()
                         .setHeader(served.header(0))
@@ -212,8 +222,9 @@ final class ClusterService {
     return objection == null;
   }
 
-  private Planner.Result replyTo(Rpc.Metadata metadata, Rpc.Reply reply, Runnable planned) {
-    return planner.replyTo(metadata.caller(), reply, Objection::sendWithEtcdsText, planned);
+  private <C extends PlanChange> Planner.Result replyTo(
+      Rpc.Metadata metadata, Rpc.Reply reply, Class<C> kind, Consumer<C> planned) {
+    return planner.replyTo(metadata, reply, Objection::sendWithEtcdsText, kind, planned);
   }
 
   private void proposeUnless(

@@ -9,7 +9,6 @@ import io.quorate.node.peers.Join;
 import io.quorate.node.peers.Members;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.ClusterPlan;
@@ -217,12 +216,7 @@ final class JoinService implements Join.Handler {
     }
 
     @Override
-    public Caller caller() {
-      return Caller.NODE;
-    }
-
-    @Override
-    public void onPlanned() {
+    public void onPlanned(PlanChange planned) {
       end(null);
     }
 

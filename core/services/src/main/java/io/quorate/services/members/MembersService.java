@@ -72,13 +72,18 @@ final class MembersService {
       reply.fail(Failure.INVALID_REQUEST, "quorate: " + invalid.reason());
       return;
     }
-    planner.consider(
-        planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {}),
-        check -> replace(metadata, request, check, reply));
+    var result =
+        planner.replyTo(
+            metadata,
+            reply,
+            Objection::sendTo,
+            PlanChange.Replace.class,
+            change -> answer(change, reply));
+    planner.consider(result, check -> replace(request, check, result, reply));
   }
 
   private void replace(
-      Rpc.Metadata metadata, ReplaceMemberRequest request, QuorumCheck check, Rpc.Reply reply) {
+      ReplaceMemberRequest request, QuorumCheck check, Planner.Result result, Rpc.Reply reply) {
     var named = named(request.getMember());
     var old = onlyStaying(named, check, reply);
     if (old == null) {
@@ -91,13 +96,11 @@ final class MembersService {
     if (urls.equals(old.peerUrls()) && isUnderWay(old, request.getMember(), check)) {
       long predecessor =
           named.stream().mapToLong(NodeEntry::id).filter(id -> id != old.id()).findAny().orElse(0);
-      answer(predecessor, old.id(), reply);
+      planner.skip(new PlanChange.Replace(predecessor, old.id(), urls), result);
       return;
     }
     long successor = planner.newId();
-    var result =
-        planner.replyTo(
-            metadata.caller(), reply, Objection::sendTo, () -> answer(old.id(), successor, reply));
+
     var taken = planner.checkUrls(urls, old.id());
     if (taken == null) {
       replace(planner, new PlanChange.Replace(old.id(), successor, urls), check, result);
@@ -129,20 +132,27 @@ final class MembersService {
   }
 
   private void drain(Rpc.Metadata metadata, DrainMemberRequest request, Rpc.Reply reply) {
-    var refusal = planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {});
-    planner.consider(refusal, check -> drain(metadata, request, check, reply));
+    var result =
+        planner.replyTo(
+            metadata,
+            reply,
+            Objection::sendTo,
+            PlanChange.Drain.class,
+            change ->
+                reply.complete(
+                    DrainMemberResponse.newBuilder()
+                        .setHeader(served.header(0))
+                        .setId(change.node())));
+    planner.consider(result, check -> drain(request, check, result, reply));
   }
 
   private void drain(
-      Rpc.Metadata metadata, DrainMemberRequest request, QuorumCheck check, Rpc.Reply reply) {
+      DrainMemberRequest request, QuorumCheck check, Planner.Result result, Rpc.Reply reply) {
     var entry = onlyStaying(named(request.getMember()), check, reply);
     if (entry == null) {
       return;
     }
-    var response = DrainMemberResponse.newBuilder().setHeader(served.header(0)).setId(entry.id());
-    var result =
-        planner.replyTo(
-            metadata.caller(), reply, Objection::sendTo, () -> reply.complete(response));
+
     var objection = request.getUndo() ? null : check.ofDrain(entry.id());
     if (objection == null) {
       planner.propose(new PlanChange.Drain(entry.id(), !request.getUndo()), result);
@@ -189,12 +199,12 @@ final class MembersService {
     return requireNonNull(check.plan().seats().get(entry.id()));
   }
 
-  private void answer(long old, long successor, Rpc.Reply reply) {
+  private void answer(PlanChange.Replace change, Rpc.Reply reply) {
     reply.complete(
         ReplaceMemberResponse.newBuilder()
             .setHeader(served.header(0))
-            .setOldId(old)
-            .setNewId(successor));
+            .setOldId(change.node())
+            .setNewId(change.successor()));
   }
 
   // The methods below list the changes that are under way.

@@ -1,7 +1,6 @@
 package io.quorate.services.members;
 
 import io.quorate.node.Node;
-import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.PlanChange;
@@ -65,12 +64,7 @@ final class PlacementRequests implements Planner.Result {
   }
 
   @Override
-  public Caller caller() {
-    return Caller.NODE;
-  }
-
-  @Override
-  public void onPlanned() {
+  public void onPlanned(PlanChange planned) {
     if (!zone.isEmpty()) {
       info.accept("this node is in zone " + zone);
     }

@@ -1,10 +1,11 @@
 package io.quorate.services.members;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
+import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.ClusterView;
@@ -13,7 +14,9 @@ import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
 import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.session.SessionCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,12 +34,15 @@ final class Planner {
 
   /// The callback that receives the outcome of a request to change the plan.
   interface Result {
-    /// Returns the caller on whose behalf the plan is changed: the client that has requested the
-    /// change, or the node itself.
-    Caller caller();
+    /// Returns the call for which the plan is changed.
+    default NumberedChange change() {
+      return NumberedChange.OF_NODE;
+    }
 
     /// Called when the change has become part of the plan.
-    void onPlanned();
+    ///
+    /// @param planned what the first attempt of the call has planned, which may be another attempt
+    void onPlanned(PlanChange planned);
 
     void onRefused(Objection objection);
 
@@ -146,17 +152,19 @@ final class Planner {
   }
 
   /// Finds out which nodes are up, brings this node's directory up to date, and then lets `intent`
-  /// decide on the change. The request is refused if `default` has no quorum.
+  /// decide on the change, unless an earlier attempt of the call has. The request is refused if
+  /// `default` has no quorum.
   void consider(Result result, Intent intent) {
     survey(check -> {
       var objection = check.ofEra(Node.DEFAULT_GROUP, node.group().replica().era());
       if (objection != null) {
         result.onRefused(objection);
       } else {
-        served.afterBarrier(
-            step(result, () -> {}),
+        var earlier = step(result, done -> onStored(done, result));
+        Runnable decide =
             () ->
-                intent.decide(new QuorumCheck(plan(), store.groups(), node.members(), check.up())));
+                intent.decide(new QuorumCheck(plan(), store.groups(), node.members(), check.up()));
+        served.afterBarrier(earlier, () -> result.change().begin(served, earlier, decide));
       }
     });
   }
@@ -164,17 +172,48 @@ final class Planner {
   /// Proposes a change of the plan. If this is the first change of the cluster, the command that
   /// creates the plan is proposed first.
   void propose(PlanChange change, Result result) {
-    Runnable proposing =
-        () -> {
-          var call = step(result, result::onPlanned);
-          var command = Command.of(DirectoryCommands.CHANGE_PLAN, PlanChange.CODEC.encode(change));
-          served.authorize(
-              result.caller(), command, call, encoded -> served.group().propose(encoded, call));
-        };
+    Runnable proposing = () -> propose(DirectoryCommands.CHANGE_PLAN, change, result);
     if (store.plan().hasBegun()) {
       proposing.run();
     } else {
-      served.group().propose(beginning().command(), step(result, proposing));
+      served.group().propose(beginning().command(), step(result, _ -> proposing.run()));
+    }
+  }
+
+  /// Reports a change as planned that the plan has already. A numbered change still uses up its
+  /// number, because a delayed copy of the call may find something to do.
+  void skip(PlanChange change, Result result) {
+    if (result.change().sequence() == null) {
+      result.onPlanned(change);
+    } else {
+      propose(SessionCommands.SKIP, change, result);
+    }
+  }
+
+  private void propose(CommandType type, PlanChange change, Result result) {
+    var asked = result.change();
+    var call =
+        NumberedChange.unwrapping(
+            step(
+                result,
+                done -> {
+                  if (asked.sequence() == null) {
+                    result.onPlanned(change);
+                  } else {
+                    onStored(done, result);
+                  }
+                }));
+    var command = asked.number(Command.of(type, PlanChange.CODEC.encode(change)));
+    served.authorize(
+        asked.caller(), command, call, encoded -> served.group().propose(encoded, call));
+  }
+
+  /// Reports the change that a session has stored as its answer.
+  private static void onStored(Outcome.Done done, Result result) {
+    try {
+      result.onPlanned(PlanChange.CODEC.decode(done.body()));
+    } catch (MalformedException e) {
+      result.onFailure(RpcError.of(Failure.NUMBER_REUSED));
     }
   }
 
@@ -202,13 +241,13 @@ final class Planner {
     }
   }
 
-  private static Callback<Outcome> step(Result result, Runnable then) {
+  private static Callback<Outcome> step(Result result, Consumer<Outcome.Done> then) {
     return Callback.of(
         outcome -> {
           if (outcome instanceof Outcome.Failed(var why)) {
             result.onFailure(RpcError.of(why));
           } else {
-            then.run();
+            then.accept((Outcome.Done) outcome);
           }
         },
         why -> result.onFailure(RpcError.of(why)));
@@ -217,17 +256,27 @@ final class Planner {
   /// Returns a [Result] that answers a client's call with the outcome of its change.
   ///
   /// @param refusal answers the call with an objection
-  Result replyTo(
-      Caller caller, Rpc.Reply reply, BiConsumer<Objection, Rpc.Reply> refusal, Runnable planned) {
+  /// @param kind the kind of change that the call makes
+  /// @param planned answers the call with what was planned
+  <C extends PlanChange> Result replyTo(
+      Rpc.Metadata metadata,
+      Rpc.Reply reply,
+      BiConsumer<Objection, Rpc.Reply> refusal,
+      Class<C> kind,
+      Consumer<C> planned) {
     return new Result() {
       @Override
-      public Caller caller() {
-        return caller;
+      public NumberedChange change() {
+        return NumberedChange.of(metadata);
       }
 
       @Override
-      public void onPlanned() {
-        planned.run();
+      public void onPlanned(PlanChange change) {
+        if (kind.isInstance(change)) {
+          planned.accept(kind.cast(change));
+        } else {
+          reply.fail(Failure.NUMBER_REUSED);
+        }
       }
 
       @Override

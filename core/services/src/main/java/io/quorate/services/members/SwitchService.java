@@ -47,8 +47,16 @@ final class SwitchService {
 
   private void call(Rpc.Metadata metadata, SwitchGroupRequest request, Rpc.Reply reply) {
     planner.consider(
-        planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {}),
-        check -> decide(metadata, request, check, reply));
+        replyTo(metadata, true, reply), check -> decide(metadata, request, check, reply));
+  }
+
+  private Planner.Result replyTo(Rpc.Metadata metadata, boolean isChange, Rpc.Reply reply) {
+    return planner.replyTo(
+        metadata,
+        reply,
+        Objection::sendTo,
+        PlanChange.Retarget.class,
+        change -> await(change.group(), change.target(), isChange, reply));
   }
 
   private void decide(
@@ -78,16 +86,10 @@ final class SwitchService {
       return;
     }
     var target = Target.of(wanted);
-    boolean isChange = !target.isMetBy(present.confirmed());
-    var result =
-        planner.replyTo(
-            metadata.caller(),
-            reply,
-            Objection::sendTo,
-            () -> await(number, target, isChange, reply));
+    var result = replyTo(metadata, !target.isMetBy(present.confirmed()), reply);
     var objection = check.ofGroup(number);
     if (present.target().isMetBy(wanted)) {
-      await(number, present.target(), isChange, reply);
+      planner.skip(new PlanChange.Retarget(number, present.target()), result);
     } else if (objection != null) {
       result.onRefused(objection);
     } else if (!Quorum.ofElectedTerms(wanted).suffices(voter -> check.isUp(voter.node()))) {

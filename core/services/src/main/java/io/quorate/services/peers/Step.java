@@ -45,6 +45,9 @@ public sealed interface Step {
   /// [Settle], but 0 only means that this replica knows no decision.
   record Recall(TransactionId id, int participant) implements Step {}
 
+  /// Asks one replica of a coordinator for all its decisions to commit, without a quorum.
+  record RecallAll() implements Step {}
+
   /// Asks for the open transactions of a group, after a barrier if the group has a leader.
   record ListOpen() implements Step {}
 
@@ -105,6 +108,7 @@ public sealed interface Step {
         out.list(prepares, Step::write);
       }
       case ListOpen _ -> out.u8(9);
+      case RecallAll _ -> out.u8(10);
       case Recall(var id, int participant) -> {
         out.u8(8);
         TransactionId.CODEC.write(id, out);
@@ -137,6 +141,7 @@ public sealed interface Step {
       case 7 -> new FindHeld(in.list(Long.BYTES, Step::readDecided));
       case 8 -> new Recall(TransactionId.CODEC.read(in), in.u32());
       case 9 -> new ListOpen();
+      case 10 -> new RecallAll();
       default -> throw new MalformedException("unknown step of a transaction: " + kind);
     };
   }

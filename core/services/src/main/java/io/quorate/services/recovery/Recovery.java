@@ -11,7 +11,6 @@ import io.quorate.services.commit.LastTransactions;
 import io.quorate.services.commit.Participants;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
@@ -72,7 +71,7 @@ final class Recovery {
   Recovery(
       Ports ports,
       ServedGroup survivor,
-      Credentials credentials,
+      Rpc.Metadata metadata,
       RecoverGroupRequest request,
       Rpc.Reply reply) {
     this.ports = ports;
@@ -81,7 +80,7 @@ final class Recovery {
     this.reply = reply;
     this.state = new LastState(survivor);
     this.restore =
-        new RestoreCalls(ports.served.node(), ports.clientApi.get(), credentials, this::fail);
+        new RestoreCalls(ports.served.node(), ports.clientApi.get(), metadata, this::fail);
     this.applied = survivor.group().replica().applied();
   }
 

@@ -8,6 +8,7 @@ import io.quorate.node.Node;
 import io.quorate.services.commit.Participants;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
+import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
@@ -17,6 +18,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.mvcc.RevisionFloor;
 import java.util.List;
 import java.util.function.Supplier;
@@ -70,7 +72,18 @@ public final class RecoveryService {
           "quorate: the revision can be bumped by 1 to %s".formatted(RevisionFloor.MAX_BUMP));
     } else {
       Runnable count = () -> others.count(census -> route(metadata, request, census, reply));
-      served.afterBarrier(reply, () -> groups.whenCurrent(count));
+      NumberedChange.of(metadata)
+          .begin(
+              served,
+              ServedGroup.replyTo(
+                  reply,
+                  earlier ->
+                      served.answer(
+                          earlier instanceof Outcome.Done
+                              ? new Outcome.Failed(Failure.RECOVERED_EARLIER)
+                              : earlier,
+                          reply)),
+              () -> served.afterBarrier(reply, () -> groups.whenCurrent(count)));
     }
   }
 
@@ -92,7 +105,7 @@ public final class RecoveryService {
           .unary(GroupsGrpc.getRecoverMethod().getFullMethodName(), Node.DEFAULT_GROUP)
           .call(metadata, Bytes.of(pinned.toByteArray()), reply);
     } else if (chosen.isPresent() && here != null) {
-      new Recovery(ports, here, metadata.credentials(), request, reply).begin(census, ++attempts);
+      new Recovery(ports, here, metadata, request, reply).begin(census, ++attempts);
     } else if (census.hasQuorum(served.store().plan().confirmed(entry))) {
       reply.fail(Recovery.needless(name));
     } else if (chosen.isEmpty() && !survivors.isEmpty()) {

@@ -14,7 +14,6 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.InvariantException;
 import io.quorate.node.Scheduler;
-import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
@@ -30,6 +29,11 @@ final class RestoreCalls {
   private final Scheduler node;
   private final RpcMethods clientApi;
   private final Rpc.Metadata metadata;
+
+  /// The metadata of the last call, which replaces the group. It carries the recovery's place in
+  /// its session, so that a cancelled recovery has no effect.
+  private final Rpc.Metadata numbered;
+
   private final Consumer<RpcError> failed;
 
   /// The id of the restore; 0 until it has begun.
@@ -37,14 +41,17 @@ final class RestoreCalls {
 
   private boolean isCancelled;
 
-  /// Prepares the calls of one restore, with the given credentials.
+  /// Prepares the calls of one restore, with the credentials of the recovery.
   ///
   /// @param failed takes the error of any call
+
   RestoreCalls(
-      Scheduler node, RpcMethods clientApi, Credentials credentials, Consumer<RpcError> failed) {
+      Scheduler node, RpcMethods clientApi, Rpc.Metadata ofRecovery, Consumer<RpcError> failed) {
     this.node = node;
     this.clientApi = clientApi;
-    this.metadata = Rpc.Metadata.NONE.with(credentials);
+    this.metadata = Rpc.Metadata.NONE.with(ofRecovery.credentials());
+    this.numbered =
+        new Rpc.Metadata(false, null, ofRecovery.sequence(), null).with(ofRecovery.credentials());
     this.failed = failed;
   }
 
@@ -122,6 +129,9 @@ final class RestoreCalls {
   private <Q extends MessageLite> void callOnce(
       MethodDescriptor<Q, ?> method, Q request, Rpc.Reply reply) {
     Objects.requireNonNull(clientApi.unary().get(method.getFullMethodName()))
-        .call(metadata, Bytes.of(request.toByteArray()), reply);
+        .call(
+            method.equals(GroupsGrpc.getFinishRestoreMethod()) ? numbered : metadata,
+            Bytes.of(request.toByteArray()),
+            reply);
   }
 }

@@ -55,7 +55,7 @@ final class SessionHandshake {
   boolean exceedsLimit() {
     return isNew()
         && (served.store().leases().ttls().size() >= MAX_SESSIONS
-            || !served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS));
+            || !served.mayGrow(ReplicatedMemory.Kind.LEASES));
   }
 
   TreeCommand command(TreeService.Settings settings) {

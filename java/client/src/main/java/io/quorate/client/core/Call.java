@@ -363,7 +363,7 @@ public final class Call<Q, A> {
       }
     }
     if (!isLogin && task.core().login().isUnderWay()) {
-      return Login.LATE;
+      return task.core().login().late();
     }
     int awaited = targets.isEmpty() ? first : targets.get(0).index;
     return unreachable != null ? unreachable : CallError.late(endpoints.get(awaited).address());
@@ -657,9 +657,9 @@ public final class Call<Q, A> {
     }
 
     private void repeatAfterLogin() {
-      if (waitAtNode == 0) {
+      if (waitAtNode == 0 || metadata.containsKey(Headers.SESSION)) {
         // The attempt does not count as sent, because the node refused it on arrival. Only a call
-        // that waits at the node can be refused after it has taken effect.
+        // that waits at the node without a session can be refused after it has taken effect.
         sent--;
       }
       abandon();

@@ -22,6 +22,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   private final int endpoint;
   private final Endpoint node;
   private final boolean isUnary;
+  private final boolean isAboutGroup;
   private final Instants sent;
   private final Transport.Sender<Q> sender;
 
@@ -46,6 +47,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
     this.endpoint = endpoint;
     this.node = task.core().endpoints().get(endpoint);
     this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
+    this.isAboutGroup = !AdminSessions.isOwn(method);
     this.sent = Instants.now(task.core().loop());
     this.sender = connection.open(method, withToken(requestMetadata, pass.token()), this);
   }
@@ -133,7 +135,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   @Override
   public void onResponse(A response) {
     node.onHeard();
-    var header = GroupState.header(response);
+    var header = isAboutGroup ? GroupState.header(response) : null;
     if (status == null && header != null) {
       isOutdated = !group.observe(header);
       if (header.getReplicaUrlsCount() > 0) {

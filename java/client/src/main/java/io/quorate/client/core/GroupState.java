@@ -38,6 +38,11 @@ public final class GroupState {
   private final Route route;
   private final SharedResource<SessionPool> sessions =
       new SharedResource<>(SessionPool::open, SessionPool::isUsable);
+  private final AdminSessions adminSessions;
+
+  /// The sessions for changes of the cluster. Only those of the group `default` are used.
+  private final AdminSessions clusterSessions = new AdminSessions("");
+
   private final Cancellations cancellations = new Cancellations();
 
   /// The leases of locks and registrations, by their TTL in seconds.
@@ -58,6 +63,7 @@ public final class GroupState {
     this.core = core;
     this.view = View.DEFAULT.inGroup(name);
     this.route = new Route(core, view);
+    this.adminSessions = new AdminSessions(name);
     this.history = new History(core.begin(view));
   }
 
@@ -77,6 +83,14 @@ public final class GroupState {
 
   Promise<SessionPool> sessions(Task task) {
     return sessions.get(task);
+  }
+
+  AdminSessions adminSessions() {
+    return adminSessions;
+  }
+
+  AdminSessions clusterSessions() {
+    return clusterSessions;
   }
 
   Cancellations cancellations() {

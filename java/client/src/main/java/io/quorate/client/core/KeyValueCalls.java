@@ -66,7 +66,7 @@ public final class KeyValueCalls {
   public static <Q, A> Promise<A> write(
       Task task, MethodDescriptor<Q, A> method, Q request, NumberedWrite.Needs needs) {
     return task.view().writesOnce()
-        ? NumberedWrite.onceIfPossible(task, method, request, needs)
+        ? NumberedWrite.once(task, method, request, needs)
         : task.write(method, request);
   }
 

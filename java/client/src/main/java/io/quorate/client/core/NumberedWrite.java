@@ -3,8 +3,6 @@ package io.quorate.client.core;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.connection.Headers;
-import io.quorate.api.errors.Failure;
-import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
 import io.quorate.api.quorate.TransactionsGrpc;
@@ -12,7 +10,8 @@ import io.quorate.client.core.CallError.Effect;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// A write that carries a sequence number of a [Session]. It can be repeated at any node, and takes
 /// effect at most once.
@@ -35,8 +34,25 @@ public final class NumberedWrite {
     SUMMARY
   }
 
-  private final SessionPool pool;
+  /// The owner of a write's session.
+  interface Source {
+    /// The groups whose later calls wait while the write is being cancelled.
+    List<String> groupsOf(Task task, Object request);
+
+    Call<?, SettleResponse> settling(Task task, SettleRequest request);
+
+    /// Called when a node has said that the session does not exist, or belongs to another user.
+    void onUnusable();
+
+    void onWriteEnd();
+  }
+
+  private final Source pool;
   private final Session session;
+
+  /// How long a node may hold the write before the next node is tried.
+  private final long waitAtNode;
+
   private final long number;
 
   /// A promise that ends when the write can no longer take effect.
@@ -45,7 +61,8 @@ public final class NumberedWrite {
   /// Whether the write was never tried, because its session could not be used any more.
   private boolean cameTooLate;
 
-  NumberedWrite(SessionPool pool, Session session) {
+  NumberedWrite(Source pool, Session session, long waitAtNode) {
+    this.waitAtNode = waitAtNode;
     this.pool = pool;
     this.session = session;
     this.number = session.takeNumber();
@@ -54,11 +71,17 @@ public final class NumberedWrite {
   /// Takes the next sequence number of a session for a write. The caller must [#end] the write. The
   /// result is empty if the server has no sessions.
   public static Promise<Optional<NumberedWrite>> begin(Task task) {
+    return begin(task, () -> SessionPool.nextNumber(task));
+  }
+
+  private static Promise<Optional<NumberedWrite>> begin(
+      Task task, Supplier<Promise<NumberedWrite>> numbering) {
     var core = task.core();
     if (!core.mayHave(ClientCore.Service.SESSIONS)) {
       return Promise.of(Optional.empty());
     }
-    return SessionPool.nextNumber(task)
+    return numbering
+        .get()
         .then(
             write -> Promise.of(Optional.of(write)),
             why ->
@@ -71,48 +94,49 @@ public final class NumberedWrite {
   /// repeated.
   public static <Q, A> Promise<A> once(
       Task task, MethodDescriptor<Q, A> method, Q request, Needs needs) {
-    return once(task, method, request, needs, why -> false, true);
+    return once(
+        task,
+        () -> SessionPool.nextNumber(task),
+        method,
+        request,
+        needs,
+        () -> task.write(method, request));
   }
 
-  /// Makes a write take effect once, but falls back to a plain write if the caller may not open a
-  /// session: if it lacks the right, has reached a limit, or the group is a tree.
-  static <Q, A> Promise<A> onceIfPossible(
-      Task task, MethodDescriptor<Q, A> method, Q request, Needs needs) {
-    return once(task, method, request, needs, NumberedWrite::forbidsSessions, true);
-  }
-
-  private static boolean forbidsSessions(CallError why) {
-    return why.is(Status.Code.PERMISSION_DENIED)
-        || why.reason() == Failure.TOO_MANY_LEASES
-        || why.reason() == Failure.NO_SPACE
-        || why.reason() == Failure.WRITE_IN_TREE;
-  }
-
-  /// Sends a write with a sequence number of a session, so that it takes effect once.
+  /// Sends a write with a sequence number of a session, so that it takes effect once. Without a
+  /// session, the write is refused.
   ///
-  /// @param allowsPlainWrite decides whether a failure to open a session permits a plain write
-  private static <Q, A> Promise<A> once(
+  /// @param atEtcd makes the write if the server has no sessions at all
+  static <Q, A> Promise<A> once(
       Task task,
+      Supplier<Promise<NumberedWrite>> numbering,
       MethodDescriptor<Q, A> method,
       Q request,
       Needs needs,
-      Predicate<CallError> allowsPlainWrite,
+      Supplier<Promise<A>> atEtcd) {
+    return attempt(
+        task, numbering, write -> write.send(task, method, request, needs), atEtcd, true);
+  }
+
+  private static <A> Promise<A> attempt(
+      Task task,
+      Supplier<Promise<NumberedWrite>> numbering,
+      Function<NumberedWrite, Promise<A>> sending,
+      Supplier<Promise<A>> atEtcd,
       boolean isFirst) {
-    return begin(task)
-        .then(
-            numbered -> {
-              if (numbered.isEmpty()) {
-                return task.write(method, request);
-              }
-              var write = numbered.get();
-              var result = write.send(task, method, request, needs);
-              result.whenEnded(write::end);
-              return result.recover(why ->
-                  isFirst && write.cameTooLate
-                      ? once(task, method, request, needs, allowsPlainWrite, false)
-                      : Promise.failed(why));
-            },
-            why -> allowsPlainWrite.test(why) ? task.write(method, request) : Promise.failed(why));
+    return begin(task, numbering)
+        .then(numbered -> {
+          if (numbered.isEmpty()) {
+            return atEtcd.get();
+          }
+          var write = numbered.get();
+          var result = sending.apply(write);
+          result.whenEnded(write::end);
+          return result.recover(why ->
+              isFirst && write.cameTooLate
+                  ? attempt(task, numbering, sending, atEtcd, false)
+                  : Promise.failed(why));
+        });
   }
 
   /// Returns the ID of the transaction across groups that this write commits. The ID consists of
@@ -124,6 +148,7 @@ public final class NumberedWrite {
   /// Returns a call that carries this write's session and sequence number.
   public <Q, A> Call<Q, A> call(Task task, MethodDescriptor<Q, A> method, Q request) {
     return task.call(Call.Kind.IDEMPOTENT_WRITE, method, request)
+        .waitingAtNode(waitAtNode)
         .with(Headers.SESSION, session.id() + "/" + number + "/" + session.acknowledged());
   }
 
@@ -133,7 +158,7 @@ public final class NumberedWrite {
     var persistent = task.persistent();
     long settling = Math.min((task.deadline() - task.now()) / 4, MAX_SETTLING);
     var call = call(persistent.until(task.deadline() - settling), method, request);
-    var groups = KeyValueCalls.groupsOf(task, request);
+    var groups = pool.groupsOf(task, request);
 
     return answer(call.afterCancellationsIn(groups), needs)
         .recover(failure -> {
@@ -198,15 +223,14 @@ public final class NumberedWrite {
 
   /// Returns the call that settles this write: it cancels the write, unless the write has taken
   /// effect.
-  private Call<SettleRequest, SettleResponse> settling(Task task) {
+  private Call<?, SettleResponse> settling(Task task) {
     var request =
         SettleRequest.newBuilder()
             .setSession(session.id())
             .setSequence(number)
             .setAcknowledged(session.acknowledged())
             .build();
-    return task.call(Call.Kind.IDEMPOTENT_WRITE, SessionsGrpc.getSettleMethod(), request)
-        .afterCancellationsIn(List.of());
+    return pool.settling(task, request).afterCancellationsIn(List.of());
   }
 
   /// Keeps trying in the background to cancel the write, until a node answers.
@@ -224,7 +248,7 @@ public final class NumberedWrite {
   public void end() {
     cancellation.whenEnded(() -> {
       session.end(number);
-      pool.admitWaiters();
+      pool.onWriteEnd();
     });
   }
 }

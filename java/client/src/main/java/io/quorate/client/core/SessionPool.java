@@ -6,6 +6,8 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.api.quorate.SessionsGrpc;
+import io.quorate.api.quorate.SettleRequest;
+import io.quorate.api.quorate.SettleResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,7 +16,7 @@ import java.util.function.Consumer;
 
 /// The [Session]s of a client in one group, which share one lease. The pool opens at the first
 /// write, grows with the writes that are under way, and ends when the client no longer writes.
-final class SessionPool implements TrustedLease.User {
+final class SessionPool implements TrustedLease.User, NumberedWrite.Source {
   private static final long LEASE_SECONDS = 30;
 
   /// The period after which the pool checks whether it is still used. The pool ends after one or
@@ -42,35 +44,15 @@ final class SessionPool implements TrustedLease.User {
     background.after(IDLE, this::endIfUnused);
   }
 
-  /// Opens the first session together with its lease, in one call. A group below feature level 26
-  /// ignores the TTL in that call, and reports a missing lease. The lease is then granted by a
-  /// separate call.
+  /// Opens the first session together with its lease, in one call.
   static Promise<SessionPool> open(Task task, Consumer<CallError> onRetry) {
     var call =
         opening(task, OpenSessionRequest.newBuilder().setTtl(LEASE_SECONDS)).onRetry(onRetry);
     return call.start()
-        .then(
-            opened ->
-                TrustedLease.adopt(
-                        task, opened.getLeaseId(), opened.getTtl(), call.exchange().sent())
-                    .map(lease ->
-                        Promise.of(new SessionPool(lease, task.view(), opened.getSession())))
-                    .orElseGet(() -> open(task, onRetry)),
-            why ->
-                why.reason() == Failure.LEASE_NOT_FOUND
-                    ? TrustedLease.grant(task, LEASE_SECONDS, onRetry)
-                        .then(lease -> openOn(lease, task, onRetry))
-                    : Promise.failed(why));
-  }
-
-  private static Promise<SessionPool> openOn(
-      TrustedLease lease, Task task, Consumer<CallError> onRetry) {
-    var opened =
-        opening(task, OpenSessionRequest.newBuilder().setLeaseId(lease.id()))
-            .onRetry(onRetry)
-            .start();
-    opened.handle(response -> {}, why -> lease.discard());
-    return opened.map(response -> new SessionPool(lease, task.view(), response.getSession()));
+        .then(opened ->
+            TrustedLease.adopt(task, opened.getLeaseId(), opened.getTtl(), call.exchange().sent())
+                .map(lease -> Promise.of(new SessionPool(lease, task.view(), opened.getSession())))
+                .orElseGet(() -> open(task, onRetry)));
   }
 
   private static Call<OpenSessionRequest, OpenSessionResponse> opening(
@@ -82,9 +64,23 @@ final class SessionPool implements TrustedLease.User {
     return lease.takesUsers();
   }
 
-  /// Marks the pool's lease as lost. Called when a node has said that a session does not exist, or
-  /// belongs to another user.
-  void onUnusable() {
+  @Override
+  public List<String> groupsOf(Task task, Object request) {
+    return KeyValueCalls.groupsOf(task, request);
+  }
+
+  @Override
+  public Call<?, SettleResponse> settling(Task task, SettleRequest request) {
+    return task.call(Call.Kind.IDEMPOTENT_WRITE, SessionsGrpc.getSettleMethod(), request);
+  }
+
+  @Override
+  public void onWriteEnd() {
+    admitWaiters();
+  }
+
+  @Override
+  public void onUnusable() {
     lease.lose();
   }
 
@@ -125,7 +121,7 @@ final class SessionPool implements TrustedLease.User {
 
     for (var session : sessions) {
       if (session.hasRoom()) {
-        return Promise.of(new NumberedWrite(this, session));
+        return Promise.of(new NumberedWrite(this, session, 0));
       }
     }
     Promise<Done> waiter = task.promise(() -> CONGESTED);
@@ -159,7 +155,7 @@ final class SessionPool implements TrustedLease.User {
   }
 
   /// Lets waiting writes take the numbers that have become free.
-  void admitWaiters() {
+  private void admitWaiters() {
     if (!isAdmitting) {
       // guards against re-entry, because a waiter may end its write at once
       isAdmitting = true;

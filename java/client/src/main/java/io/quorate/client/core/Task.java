@@ -1,6 +1,7 @@
 package io.quorate.client.core;
 
 import io.grpc.MethodDescriptor;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -8,9 +9,6 @@ import java.util.function.Supplier;
 /// all later ones. Cancelling a task that was derived from another one cancels both, unless it is a
 /// [#child].
 public final class Task {
-  /// The additional time for a [#change]. A node holds such a call for at most 30 seconds before it
-  /// answers.
-  private static final long CHANGE_WAIT = 35 * Loop.SECOND;
 
   private final ClientCore core;
   private final View view;
@@ -163,13 +161,11 @@ public final class Task {
     return call(Call.Kind.WRITE, method, request).start();
   }
 
-  /// Makes a repeatable call that changes members, protocol or options. The node answers only when
-  /// the change has taken effect in the group, so the call's deadline is later than the deadline of
-  /// this task.
-  public <Q, A> Promise<A> change(MethodDescriptor<Q, A> method, Q request) {
-    return until(deadline + CHANGE_WAIT)
-        .call(Call.Kind.IDEMPOTENT_WRITE, method, request)
-        .waitingAtNode(CHANGE_WAIT)
+  /// Makes a linearizable read of what an administrator can change. It waits until the client has
+  /// cancelled the changes that have failed.
+  public <Q, A> Promise<A> readSettled(MethodDescriptor<Q, A> method, Q request) {
+    return call(Call.Kind.READ, method, request)
+        .afterCancellationsIn(List.of(View.DEFAULT_GROUP, view.group()))
         .start();
   }
 }

@@ -88,6 +88,8 @@ class DenialTest extends AuthFixture {
   /// they concern no group.
   private static final Set<String> FOR_ADMINISTRATORS =
       Set.of(
+          "Sessions/OpenAdmin",
+          "Sessions/SettleAdmin",
           "Auth/AuthEnable",
           "Auth/UserAdd",
           "Auth/UserGet",

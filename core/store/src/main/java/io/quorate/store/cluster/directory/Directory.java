@@ -13,6 +13,7 @@ import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.Subject;
+import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.memtable.Memtable;
 import io.quorate.store.storage.memtable.RecordType;
@@ -198,7 +199,16 @@ public final class Directory implements Subject.Digested {
 
   // The methods below apply the changes of the cluster's plan.
 
-  @Nullable Failure change(PlanChange change) {
+  /// Changes the plan. In a session, the answer is the change itself, because another attempt of
+  /// the same call may have chosen other ids.
+  Outcome answer(PlanChange change) {
+    var failure = change(change);
+    return failure == null && context.command().session() != 0
+        ? new Outcome.Done(context.revision(), context.command().request())
+        : context.doneUnless(failure);
+  }
+
+  private @Nullable Failure change(PlanChange change) {
     long level = context.storage().featureLevel();
     boolean needsPlan =
         !(change instanceof PlanChange.Begin || change instanceof PlanChange.PublishDisk);

@@ -20,7 +20,7 @@ public final class DirectoryCommands {
   public static final CommandType RAISE_LEVEL =
       SUBJECT.ofNodes(18, "ClusterVersionSet", Command::number).runs(Directory::raiseLevel);
   public static final CommandType CHANGE_PLAN =
-      SUBJECT.ofClients(28, "ChangePlan", PlanChange.CODEC::decode).changes(Directory::change);
+      SUBJECT.ofClients(28, "ChangePlan", PlanChange.CODEC::decode).answers(Directory::answer);
 
   private DirectoryCommands() {}
 }

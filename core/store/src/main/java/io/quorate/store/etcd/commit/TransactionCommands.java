@@ -53,7 +53,35 @@ public final class TransactionCommands {
   public static final CommandType RESUME =
       SUBJECT.ofNodes(46, "TxnResume", Command::number).runs(Transactions::resume);
 
+  /// The command that makes the group refuse new transactions until a deletion has taken effect or
+  /// is cancelled. It and the next one need [io.quorate.base.FeatureLevel#NUMBERED_CHANGES].
+  public static final CommandType SUSPEND_FOR_DELETION =
+      SUBJECT
+          .ofNodes(52, "TxnSuspendForDeletion", Deletion.CODEC::decode)
+          .answers(Transactions::suspendFor);
+
+  /// The command that undoes the [#SUSPEND_FOR_DELETION] with the same id.
+  public static final CommandType RESUME_AFTER_DELETION =
+      SUBJECT
+          .ofNodes(53, "TxnResumeAfterDeletion", TransactionId.CODEC::decode)
+          .runs(Transactions::resumeAfter);
+
   private TransactionCommands() {}
+
+  /// A deletion of the group, which `default` decides as a coordinator decides a transaction.
+  ///
+  /// @param id the deletion's session in `default` and its number there; both 0 without a session
+  /// @param isForced whether the deletion waits only for the group's decisions to commit, and not
+  ///   for the transactions that are prepared in it
+  public record Deletion(TransactionId id, boolean isForced) {
+    public static final Codec<Deletion> CODEC =
+        Codec.of(
+            (deletion, out) -> {
+              TransactionId.CODEC.write(deletion.id, out);
+              out.bool(deletion.isForced);
+            },
+            in -> new Deletion(TransactionId.CODEC.read(in), in.bool()));
+  }
 
   /// Prepares a transaction in a participant.
   ///

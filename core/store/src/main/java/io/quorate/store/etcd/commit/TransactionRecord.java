@@ -70,7 +70,10 @@ public sealed interface TransactionRecord {
   ///   since
   /// @param successor the number of the restored group that is about to replace this one; 0 in a
   ///   deletion. The group opens again if that restore fails
-  record Closed(boolean isFinal, int successor) implements TransactionRecord {
+  /// @param deletion the change in `default` that is about to delete this group; null if there is
+  ///   none. The group opens again if that change is cancelled
+  record Closed(boolean isFinal, int successor, @Nullable TransactionId deletion)
+      implements TransactionRecord {
     private static final TransactionId NONE = new TransactionId(0, 0, 0);
 
     @Override
@@ -101,6 +104,7 @@ public sealed interface TransactionRecord {
         private static final int RESERVED = 4;
         private static final int CLOSED_FINALLY = 5;
         private static final int SUSPENDED = 6;
+        private static final int SUSPENDED_FOR_DELETION = 7;
 
         @Override
         public void write(TransactionRecord record, WireWriter out) {
@@ -118,11 +122,15 @@ public sealed interface TransactionRecord {
               TransactionId.CODEC.write(committed.id, out);
               PreparedGroup.LIST_CODEC.write(committed.participants, out);
             }
-            case Closed(_, int successor) when successor != 0 -> {
+            case Closed(_, _, var deletion) when deletion != null -> {
+              out.u8(SUSPENDED_FOR_DELETION);
+              TransactionId.CODEC.write(deletion, out);
+            }
+            case Closed(_, int successor, _) when successor != 0 -> {
               out.u8(SUSPENDED);
               out.u32(successor);
             }
-            case Closed(boolean isFinal, _) -> out.u8(isFinal ? CLOSED_FINALLY : CLOSED);
+            case Closed(boolean isFinal, _, _) -> out.u8(isFinal ? CLOSED_FINALLY : CLOSED);
             case Reserved reserved -> {
               out.u8(RESERVED);
               TransactionId.CODEC.write(reserved.id, out);
@@ -145,8 +153,9 @@ public sealed interface TransactionRecord {
                     TransactionPart.CODEC.read(in));
             case COMMITTED ->
                 new Committed(TransactionId.CODEC.read(in), PreparedGroup.LIST_CODEC.read(in));
-            case CLOSED, CLOSED_FINALLY -> new Closed(kind == CLOSED_FINALLY, 0);
-            case SUSPENDED -> new Closed(false, in.u32());
+            case CLOSED, CLOSED_FINALLY -> new Closed(kind == CLOSED_FINALLY, 0, null);
+            case SUSPENDED -> new Closed(false, in.u32(), null);
+            case SUSPENDED_FOR_DELETION -> new Closed(false, 0, TransactionId.CODEC.read(in));
             case RESERVED ->
                 new Reserved(
                     TransactionId.CODEC.read(in), in.count(), KeyRange.LIST_CODEC.read(in));

@@ -1,6 +1,7 @@
 package io.quorate.store.etcd.commit;
 
 import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
@@ -11,6 +12,7 @@ import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Deletion;
 import io.quorate.store.etcd.commit.TransactionCommands.Finish;
 import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
 import io.quorate.store.etcd.commit.TransactionCommands.Reserve;
@@ -413,15 +415,26 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     if (!isIdle()) {
       return new Outcome.Failed(Failure.TRANSACTIONS_LEFT);
     }
-    closed = new Closed(context.hasLevel(FeatureLevel.NUMBERED_DELETIONS), 0);
-    TransactionRecord.put(context.memtable(), closed.id(), closed);
+    closeAs(new Closed(context.hasLevel(FeatureLevel.NUMBERED_DELETIONS), 0, null));
     return context.done();
   }
 
-  /// Returns the failure that a new transaction gets in a closed group. During a restore it is a
-  /// conflict, so that the client runs the transaction again and reaches the restored group.
+  private void closeAs(Closed state) {
+    closed = state;
+    TransactionRecord.put(context.memtable(), state.id(), state);
+  }
+
+  private void reopen() {
+    TransactionRecord.put(context.memtable(), requireNonNull(closed).id(), null);
+    closed = null;
+  }
+
+  /// Returns the failure that a new transaction gets in a closed group. While the group is only
+  /// suspended it is a conflict, so that the client runs the transaction again.
   private Failure whyClosed() {
-    return successor() == 0 ? Failure.GROUP_NOT_FOUND : Failure.TRANSACTION_CONFLICT;
+    return successor() == 0 && deletion() == null
+        ? Failure.GROUP_NOT_FOUND
+        : Failure.TRANSACTION_CONFLICT;
   }
 
   Outcome suspend(long successor) {
@@ -430,18 +443,39 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
           // The caller can try again, because the group's feature level soon follows that of
           // `default`.
           Failure.TRANSACTIONS_LEFT);
-    } else if (!isClosedFinally()) {
-      closed = new Closed(false, (int) successor);
-      TransactionRecord.put(context.memtable(), closed.id(), closed);
+    } else if (!isClosedFinally() && deletion() == null) {
+      closeAs(new Closed(false, (int) successor, null));
     }
     return context.doneUnless(decisions.isEmpty() ? null : Failure.TRANSACTIONS_LEFT);
   }
 
   void resume(long successor) {
     if (closed != null && closed.successor() == successor) {
-      TransactionRecord.put(context.memtable(), closed.id(), null);
-      closed = null;
+      reopen();
     }
+  }
+
+  /// Suspends the group for one deletion at a time. The caller tries again after a failure.
+  Outcome suspendFor(Deletion asked) {
+    if (!context.hasLevel(FeatureLevel.NUMBERED_CHANGES)
+        || (deletion() != null && !asked.id().equals(deletion()))
+        || !(asked.isForced() || isIdle())) {
+      return new Outcome.Failed(Failure.TRANSACTIONS_LEFT);
+    } else if (!isClosedFinally()) {
+      closeAs(new Closed(false, 0, asked.id()));
+    }
+    return context.doneUnless(decisions.isEmpty() ? null : Failure.TRANSACTIONS_LEFT);
+  }
+
+  void resumeAfter(TransactionId cancelled) {
+    if (cancelled.equals(deletion())) {
+      reopen();
+    }
+  }
+
+  /// The deletion for which transactions are suspended; null if there is none.
+  public @Nullable TransactionId deletion() {
+    return closed == null ? null : closed.deletion();
   }
 
   /// The number of the restored group that is about to replace this one; 0 if transactions are not

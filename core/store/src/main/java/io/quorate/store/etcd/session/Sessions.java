@@ -1,8 +1,10 @@
 package io.quorate.store.etcd.session;
 
 import static io.quorate.base.InvariantException.require;
+import static java.util.Comparator.comparingInt;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Consequence;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
@@ -22,6 +24,7 @@ import io.quorate.store.etcd.request.Request;
 import io.quorate.store.storage.memtable.Memtable;
 import io.quorate.store.storage.mvcc.MetaKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -29,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The live sessions with their stored answers.
 ///
@@ -46,7 +50,7 @@ public final class Sessions implements Subject.Digested {
   public interface Owners {
     void onSessionOpen(long session, Authority authority);
 
-    /// Called when a session ends because its lease has ended.
+    /// Called when a session has expired, or has lost its lease or its place.
     void onSessionEnd(long session);
   }
 
@@ -54,6 +58,7 @@ public final class Sessions implements Subject.Digested {
     final long id;
     final long lease;
     final long salt;
+    final long ttlSeconds;
     final Answers answers;
 
     /// The id of the user who opened the session; 0 if there is none.
@@ -68,17 +73,23 @@ public final class Sessions implements Subject.Digested {
       this.id = id;
       this.lease = state.lease();
       this.salt = state.salt();
+      this.ttlSeconds = state.ttlSeconds();
       this.answers = new Answers(state.acknowledged());
     }
 
     SessionState state() {
-      return new SessionState(lease, answers.acknowledged(), salt);
+      return new SessionState(lease, answers.acknowledged(), salt, ttlSeconds);
+    }
+
+    boolean isAdmin() {
+      return ttlSeconds > 0;
     }
   }
 
   private final ApplyContext context;
   private final TreeMap<Long, Session> sessions = new TreeMap<>();
   private final TreeMap<Long, TreeSet<Long>> byLease = new TreeMap<>();
+  private final TreeMap<Long, Long> adminTtls = new TreeMap<>();
   private final List<Session> changed = new ArrayList<>();
   private final TreeMap<Long, Long> bytesByOwner = new TreeMap<>();
   private long answerBytes;
@@ -103,7 +114,11 @@ public final class Sessions implements Subject.Digested {
 
   private void add(Session session) {
     sessions.put(session.id, session);
-    byLease.computeIfAbsent(session.lease, lease -> new TreeSet<>()).add(session.id);
+    if (session.isAdmin()) {
+      adminTtls.put(session.id, session.ttlSeconds);
+    } else {
+      byLease.computeIfAbsent(session.lease, lease -> new TreeSet<>()).add(session.id);
+    }
   }
 
   private void keep(Session session, long number, Settled answer) {
@@ -145,7 +160,9 @@ public final class Sessions implements Subject.Digested {
   /// The memory of the stored answers, by the lease of their sessions.
   public Map<Long, Long> answerBytesByLease() {
     var bytes = new TreeMap<Long, Long>();
-    sessions.values().forEach(each -> bytes.merge(each.lease, each.answerBytes, Long::sum));
+    sessions.values().stream()
+        .filter(each -> !each.isAdmin())
+        .forEach(each -> bytes.merge(each.lease, each.answerBytes, Long::sum));
     return bytes;
   }
 
@@ -171,14 +188,25 @@ public final class Sessions implements Subject.Digested {
         + (settled.answer() instanceof Outcome.Done(_, Bytes body, _) ? body.length() : 0);
   }
 
+  /// The number of sessions that have a lease.
   public int count() {
-    return sessions.size();
+    return sessions.size() - adminTtls.size();
+  }
+
+  /// The number of leases that have sessions.
+  public int leaseCount() {
+    return byLease.size();
+  }
+
+  /// The TTL of each admin session in seconds, by its id.
+  public Map<Long, Long> adminTtls() {
+    return Collections.unmodifiableMap(adminTtls);
   }
 
   /// Whether the group has fewer than `WriteLimits.RESERVED_SESSIONS` sessions, so that a further
   /// session may open even if the group is full.
   public boolean hasReserve() {
-    return sessions.size() < WriteLimits.RESERVED_SESSIONS;
+    return count() < WriteLimits.RESERVED_SESSIONS;
   }
 
   /// The random part of a session's id for clients; empty if the session is not open.
@@ -210,7 +238,27 @@ public final class Sessions implements Subject.Digested {
     } else if (byLease.getOrDefault(lease, new TreeSet<>()).size() >= WriteLimits.MAX_SESSIONS) {
       return new Outcome.Failed(Failure.TOO_MANY_SESSIONS);
     }
-    var session = new Session(context.position(), new SessionState(lease, 0, request.salt()));
+    return begin(new SessionState(lease, 0, request.salt(), 0));
+  }
+
+  /// Opens an admin session. No limit or alarm refuses it, because an administrator needs it to
+  /// remove their causes. At the limit, the user with the most admin sessions loses the oldest one.
+  Outcome openAdmin(SessionCommands.OpenAdmin asked) {
+    if (asked.ttlSeconds() == 0 || asked.limit() == 0) {
+      return new Outcome.Failed(Failure.MALFORMED_REQUEST);
+    } else if (adminTtls.size() >= asked.limit()) {
+      var byOwner = new TreeMap<Long, List<Long>>();
+      for (long id : adminTtls.keySet()) {
+        long owner = requireNonNull(sessions.get(id)).owner;
+        byOwner.computeIfAbsent(owner, _ -> new ArrayList<>()).add(id);
+      }
+      endWithOwner(Collections.max(byOwner.values(), comparingInt(List::size)).getFirst());
+    }
+    return begin(new SessionState(0, 0, asked.salt(), asked.ttlSeconds()));
+  }
+
+  private Outcome begin(SessionState state) {
+    var session = new Session(context.position(), state);
     add(session);
     onChange(session);
     context.get(Owners.class).onSessionOpen(session.id, context.command().authority());
@@ -218,10 +266,20 @@ public final class Sessions implements Subject.Digested {
   }
 
   private void onLeaseEnd(long lease) {
-    for (long session : ofLease(lease)) {
-      end(session);
-      context.get(Owners.class).onSessionEnd(session);
-    }
+    ofLease(lease).forEach(this::endWithOwner);
+  }
+
+  void expire(SessionCommands.Expiry expiry) {
+    expiry.sessions().stream().filter(adminTtls::containsKey).forEach(this::endWithOwner);
+  }
+
+  private void endWithOwner(long session) {
+    end(session);
+    context.get(Owners.class).onSessionEnd(session);
+  }
+
+  Outcome skip(Bytes answer) {
+    return new Outcome.Done(context.revision(), answer);
   }
 
   private void onChange(Session session) {
@@ -250,10 +308,19 @@ public final class Sessions implements Subject.Digested {
   /// Whether a session's command with this sequence number is settled: it has taken effect, or it
   /// never can. The session must have been opened at some time, but may have ended since.
   public boolean isSettled(long id, long number) {
+    return earlierOutcome(id, number) != null;
+  }
+
+  /// The outcome that a [settled][#isSettled] command gets if it is repeated; null if the command
+  /// may still take effect.
+  public @Nullable Outcome earlierOutcome(long id, long number) {
     var session = sessions.get(id);
-    return session == null
-        || number <= session.answers.acknowledged()
-        || session.answers.get(number) != null;
+    if (session == null) {
+      return new Outcome.Failed(Failure.SESSION_ENDED);
+    }
+    return number <= session.answers.acknowledged()
+        ? new Outcome.Failed(Failure.ACKNOWLEDGED)
+        : session.answers.get(number);
   }
 
   /// The ids of a lease's sessions.
@@ -270,10 +337,12 @@ public final class Sessions implements Subject.Digested {
   /// Ends an open session.
   private void end(long id) {
     var session = requireNonNull(sessions.remove(id));
-    var ofLease = requireNonNull(byLease.get(session.lease));
-    ofLease.remove(id);
-    if (ofLease.isEmpty()) {
-      byLease.remove(session.lease);
+    if (adminTtls.remove(id) == null) {
+      var ofLease = requireNonNull(byLease.get(session.lease));
+      ofLease.remove(id);
+      if (ofLease.isEmpty()) {
+        byLease.remove(session.lease);
+      }
     }
     delete(session, Long.MAX_VALUE);
     SessionState.put(context.memtable(), id, null);
@@ -314,7 +383,9 @@ public final class Sessions implements Subject.Digested {
     if (session == null) {
       return new Outcome.Failed(Failure.SESSION_ENDED);
     }
-    long acknowledged = Math.max(session.answers.acknowledged(), command.acknowledged());
+    // An admin session has one change at a time, so that it never stores more than one answer.
+    long told = session.isAdmin() ? command.sequence() - 1 : command.acknowledged();
+    long acknowledged = Math.max(session.answers.acknowledged(), told);
     var outcome =
         command.type() == SessionCommands.ACKNOWLEDGE
             ? new Outcome.Done(revision, Bytes.EMPTY)
@@ -337,12 +408,12 @@ public final class Sessions implements Subject.Digested {
     } else if (command.type() == SessionCommands.SETTLE) {
       return store(
           session, acknowledged, number, new Settled(new Outcome.Failed(Failure.GIVEN_UP), false));
-    } else if (answerBytes >= WriteLimits.MAX_ANSWER_BYTES) {
+    } else if (answerBytes >= WriteLimits.MAX_ANSWER_BYTES && !session.isAdmin()) {
       return new Outcome.Failed(Failure.TOO_MANY_ANSWERS);
     }
     var answer = write.get();
     if (answer instanceof Outcome.Locked
-        || (answer instanceof Outcome.Failed(var why) && isTemporary(why))) {
+        || (answer instanceof Outcome.Failed(var why) && isTemporary(why, session))) {
       return answer;
     }
     var kept =
@@ -356,10 +427,12 @@ public final class Sessions implements Subject.Digested {
         : kept;
   }
 
-  /// Whether a failure comes from an alarm. Alarms refuse a command only until they are disarmed,
-  /// so the command may take effect later.
-  private static boolean isTemporary(Failure why) {
-    return why == Failure.NO_SPACE || why == Failure.CORRUPT;
+  /// Whether a command that has failed may take effect later. An alarm refuses commands only until
+  /// it is disarmed, and a change may have to wait until the cluster is ready for it.
+  private static boolean isTemporary(Failure why, Session session) {
+    return why == Failure.NO_SPACE
+        || why == Failure.CORRUPT
+        || (session.isAdmin() && why.consequence(why.code()) == Consequence.REFUSED_FOR_NOW);
   }
 
   private Settled store(Session session, long acknowledged, long number, Settled answer) {

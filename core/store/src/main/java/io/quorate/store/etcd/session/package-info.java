@@ -11,6 +11,9 @@
 /// - A session ends with its lease. Its id contains the position of the command that opened it, so
 ///   a log never uses an id twice. Clients know the id together with a random *salt*, because
 ///   another cluster or a recovered log may repeat the position.
+/// - An *admin session* numbers the changes of an administrator. It has a fixed TTL in place of a
+///   lease, because a tree, a corrupt group and a group that follows an etcd grant no leases, and a
+///   tenant can have none in `default`.
 ///
 /// Sessions are part of images and the same on all replicas, so nothing here may depend on the
 /// settings or the memory of a node. A restore into a new cluster ends all sessions.

@@ -58,11 +58,13 @@ public final class CommandTable {
                       KeyCommands.SUBJECT,
                       LeaseCommands.SUBJECT,
                       CompactionCommands.SUBJECT,
-                      SessionCommands.SUBJECT,
                       GroupLoader.SUBJECT,
                       Tree.SUBJECT)
                   .flatMap(subject -> subject.commands().stream()),
               Stream.of(
+                  SessionCommands.OPEN,
+                  SessionCommands.SETTLE,
+                  SessionCommands.ACKNOWLEDGE,
                   TransactionCommands.PREPARE,
                   TransactionCommands.DECIDE,
                   TransactionCommands.RESERVE))

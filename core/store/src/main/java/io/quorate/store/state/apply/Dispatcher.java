@@ -15,6 +15,7 @@ import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.keys.KvWrites;
 import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.session.SessionCommands;
 import io.quorate.store.etcd.session.Sessions;
 import io.quorate.store.zookeeper.Tree;
 import io.quorate.store.zookeeper.TreeChange;
@@ -128,7 +129,10 @@ public final class Dispatcher {
     boolean awaitsFloor =
         context.storage().revisions().gap().isOpen()
             && !command.type().equals(GroupLoader.CONTINUE_AT);
-    if (!(isFollowing || awaitsFloor) || !CommandTable.OF_SERVED_GROUPS.contains(command.type())) {
+    if (!(isFollowing || awaitsFloor)
+        || !CommandTable.OF_SERVED_GROUPS.contains(command.type())
+        || (command.type() == SessionCommands.SETTLE
+            && sessions.adminTtls().containsKey(command.session()))) {
       return null;
     }
     return isFollowing ? Failure.FOLLOWING : Failure.JUST_RESTORED;

@@ -45,6 +45,7 @@ final class ImageFormat {
   static final int AUTH = 6;
   static final int STARTED_LEASE = 7;
   static final int SALTED_SESSION = 8;
+  static final int ADMIN_SESSION = 9;
 
   /// The start of an image.
   ///

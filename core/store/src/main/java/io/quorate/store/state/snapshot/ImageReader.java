@@ -110,9 +110,11 @@ final class ImageReader {
       case ImageFormat.LEASE -> content.lease(in.u64(), in.count());
       case ImageFormat.STARTED_LEASE -> content.lease(in.u64(), new Lease(in.count(), in.count()));
       case ImageFormat.SESSION ->
-          content.session(in.u64(), new SessionState(in.u64(), in.count(), 0));
+          content.session(in.u64(), new SessionState(in.u64(), in.count(), 0, 0));
       case ImageFormat.SALTED_SESSION ->
-          content.session(in.u64(), new SessionState(in.u64(), in.count(), in.u64()));
+          content.session(in.u64(), new SessionState(in.u64(), in.count(), in.u64(), 0));
+      case ImageFormat.ADMIN_SESSION ->
+          content.session(in.u64(), new SessionState(in.u64(), in.count(), in.u64(), in.count()));
       case ImageFormat.ANSWER -> content.answer(in.u64(), in.count(), StoredAnswer.CODEC.read(in));
       case ImageFormat.TRANSACTION -> content.transaction(TransactionRecord.CODEC.read(in));
       case ImageFormat.AUTH -> content.auth(in.bytes(), in.bytes());

@@ -230,7 +230,8 @@ public final class StoreImage extends EngineImage {
         }
       } else if (sessions.next()) {
         var session = sessions.value();
-        out.u8(session.salt() == 0 ? ImageFormat.SESSION : ImageFormat.SALTED_SESSION);
+        int withLease = session.salt() == 0 ? ImageFormat.SESSION : ImageFormat.SALTED_SESSION;
+        out.u8(session.isAdmin() ? ImageFormat.ADMIN_SESSION : withLease);
         out.u64(sessions.number(0));
         SessionState.CODEC.write(session, out);
       } else if (answers.next()) {

@@ -11,10 +11,9 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.InspectGrpc;
 import io.quorate.api.quorate.InspectStatusRequest;
 import io.quorate.client.MachineType;
+import io.quorate.client.core.AdminSessions;
 import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
-import io.quorate.client.core.Done;
-import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
@@ -23,11 +22,6 @@ import java.util.Optional;
 /// Finds the [Head] of a machine, which names its type and its latest snapshot. Creates the group
 /// and the head if they are missing.
 final class Founding {
-  /// The lowest feature level at which the store protects the keys and the history that form a
-  /// machine's log.
-  private static final long LEVEL = 9;
-
-  private static final long LEVEL_PAUSE = 50 * Loop.MILLISECOND;
 
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
@@ -56,9 +50,8 @@ final class Founding {
     var inDefault = task.inGroup(View.DEFAULT_GROUP);
     var request =
         CreateGroupRequest.newBuilder().setName(task.view().group()).setProtocol(protocol).build();
-    return inDefault
-        .call(Call.Kind.IDEMPOTENT_WRITE, GroupsGrpc.getCreateMethod(), request)
-        .start()
+    return AdminSessions.ofCluster(task)
+        .change(inDefault, GroupsGrpc.getCreateMethod(), request)
         .then(created -> Head.find(task), this::onRefusedGroup);
   }
 
@@ -90,42 +83,16 @@ final class Founding {
                     .setRequestPut(MachineKeys.put(MachineKeys.HEAD, head.encode())))
             .build();
     var hasKeys = Stops.unfit("the group has keys, but a machine needs a group of its own");
-    return awaitLevel(task)
+    return requireQuorate()
         .then(done -> task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getTxnMethod(), request).start())
         .then(response -> Head.find(task))
         .then(found -> found.map(Promise::of).orElseGet(() -> Promise.failed(hasKeys)));
   }
 
-  /// Waits until the group has the feature level at which the store protects a machine's log,
-  /// because a node of version 0.8.0 accepts writes before that. A new group has that level within
-  /// moments, but a new cluster only when all its nodes have started. The call also detects that
-  /// the server is an etcd.
-  private static Promise<Done> awaitLevel(Task task) {
-    var reached = new Promise<Done>();
-    askLevel(task, false, reached);
-    return reached;
-  }
-
-  private static void askLevel(Task task, boolean wasLow, Promise<Done> reached) {
-    task.read(InspectGrpc.getStatusMethod(), InspectStatusRequest.getDefaultInstance())
-        .handle(
-            status -> {
-              if (status.getReplicasList().stream()
-                  .anyMatch(memberStatus -> memberStatus.getFeatureLevel() >= LEVEL)) {
-                reached.complete(Done.DONE);
-              } else {
-                task.sleep(LEVEL_PAUSE).whenEnded(() -> askLevel(task, true, reached));
-              }
-            },
-            why -> reached.fail(explain(why, wasLow)));
-  }
-
-  private static CallError explain(CallError why, boolean wasLow) {
-    if (why.is(Status.Code.UNIMPLEMENTED)) {
-      return Stops.unfit("machines need a Quorate cluster, because etcd cannot protect their log");
-    }
-    return wasLow && why.is(Status.Code.DEADLINE_EXCEEDED)
-        ? Stops.unfit("the cluster supports machines once all its nodes have started: start them")
-        : why;
+  private Promise<?> requireQuorate() {
+    var isEtcd =
+        Stops.unfit("machines need a Quorate cluster, because etcd cannot protect their log");
+    return task.read(InspectGrpc.getStatusMethod(), InspectStatusRequest.getDefaultInstance())
+        .recover(why -> Promise.failed(why.is(Status.Code.UNIMPLEMENTED) ? isEtcd : why));
   }
 }
