@@ -445,7 +445,8 @@ class ContinuousBackupIT {
         try (var backup = new RunningBackup(archive, cluster)) {
           backup.awaitMark();
           assertThat(backup.metrics())
-              .contains("quorate_backup_gaps_total " + (megabytes == 0 ? 1 : 0));
+              .contains("quorate_backup_gaps_total " + (megabytes == 0 ? 1 : 0))
+              .containsPattern("gap_age_seconds " + (megabytes == 0 ? "\\d" : "\\+Inf"));
         }
         write(client, megabytes);
         cluster.terminate(1);

@@ -126,6 +126,12 @@ final class BackupMetrics {
             "quorate_backup_verification_failed",
             "1 if the last verification has failed, otherwise 0.",
             now.hasFailedVerification() ? 1 : 0),
+        gauge(
+            "quorate_backup_gap_age_seconds",
+            "The age of the newest gap, damage or loss of the archive; +Inf if there is none.",
+            now.gapAt() == Status.NO_GAP
+                ? Double.POSITIVE_INFINITY
+                : (loop.elapsed() - now.gapAt()) / MILLIS),
         counter(
             "quorate_backup_gaps", "Gaps that the command has found since its start.", now.gaps()),
         counter("quorate_backup_clock_steps", "Steps of the wall clock.", now.clockSteps()),

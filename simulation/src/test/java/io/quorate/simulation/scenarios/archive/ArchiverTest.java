@@ -2,11 +2,13 @@ package io.quorate.simulation.scenarios.archive;
 
 import static io.quorate.simulation.scenarios.fixtures.Scenario.MILLISECOND;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.archive.format.FileKind;
 import io.quorate.archive.write.Archiver;
+import io.quorate.archive.write.Status;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.workloads.archive.SimulatedBackup;
@@ -60,6 +62,27 @@ class ArchiverTest extends ArchiveScenario {
     }
     assertThat(backup.catalog().stretches()).hasSize(1);
     assertThat(backup.problems()).isEmpty();
+    assertThat(backup.status().gapAt()).isEqualTo(Status.NO_GAP);
+  }
+
+  /// The command may end before Prometheus has seen its count of gaps.
+  @Test
+  void gapIsStillReportedAfterARestartOfTheCommand() {
+    start(ONE_BASE);
+    backup.kill();
+    fillJournals();
+    start(ONE_BASE);
+    write("a", "1");
+    assertThat(backup.status().gapAt()).isNotEqualTo(Status.NO_GAP);
+
+    backup.kill();
+    world.run(20 * SECOND);
+    start(ONE_BASE);
+    write("a", "2");
+
+    var status = backup.status();
+    assertThat(status.gaps()).isZero();
+    assertThat(requireNonNull(status.end()).elapsed() - status.gapAt()).isBetween(20_000L, 30_000L);
   }
 
   @Test
@@ -91,6 +114,7 @@ class ArchiverTest extends ArchiveScenario {
     write("b", "2");
 
     assertThat(backup.catalog().archive().id()).isNotEqualTo(old);
+    assertThat(backup.status().gapAt()).isNotEqualTo(Status.NO_GAP);
     assertThat(backup.problems()).isEmpty();
     assertThat(lastValues()).isEqualTo("a=1 b=2");
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +136,16 @@ public record Catalog(
   public boolean isCurrent(Generation generation) {
     var open = open();
     return open != null && open.files().containsKey(generation.number());
+  }
+
+  /// The time of the newest base that the log of the generation before it does not reach.
+  public OptionalLong endOfLastGap() {
+    for (int i = generations.size() - 1; i > 0; i--) {
+      if (!generations.get(i - 1).reaches(generations.get(i).number())) {
+        return OptionalLong.of(generations.get(i).from());
+      }
+    }
+    return OptionalLong.empty();
   }
 
   /// Returns the identity of the cluster that was archived last, or null if no file reveals it.

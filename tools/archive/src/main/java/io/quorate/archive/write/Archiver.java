@@ -94,6 +94,7 @@ public final class Archiver {
 
   private Status.@Nullable End end;
   private long gaps;
+  private long gapAt = Status.NO_GAP;
   private long failures;
   private long clockSteps;
   private long verifiedAgeMark;
@@ -149,10 +150,14 @@ public final class Archiver {
     if (earlierMarkTime == 0) {
       loop.info("beginning the archive " + archive.id());
     } else if (firstBase != 0) {
+      catalog
+          .endOfLastGap()
+          .ifPresent(time -> gapAt = loop.elapsed() - Math.max(0, clock.now() - time));
       loop.info(
           "continuing the archive %s after %s"
               .formatted(archive.id(), Archive.time(earlierMarkTime)));
     } else {
+      gapAt = loop.elapsed();
       loop.warn(
           "the archive %s has a gap or damage after %s, so a new base follows"
               .formatted(archive.id(), Archive.time(earlierMarkTime)));
@@ -218,6 +223,7 @@ public final class Archiver {
             base == null ? 0 : Math.min(base.time(), clock.now()),
             generations.totalBytes(),
             gaps,
+            gapAt,
             failures,
             clockSteps,
             log.ageMark() - verifiedAgeMark,
@@ -398,6 +404,7 @@ public final class Archiver {
   private void onInspected(@Nullable String damage) {
     if (damage != null) {
       failures++;
+      gapAt = loop.elapsed();
       firstBase = 0;
       generations.onNewestDamaged();
       loop.warn(damage + ". New writes are not protected until a new base is complete");
@@ -523,6 +530,7 @@ public final class Archiver {
     @Override
     public void onGap(int group) {
       gaps++;
+      gapAt = loop.elapsed();
       loop.warn(
           "the archive has a gap, because no node still has the next entries of %s. A new base follows. To bridge longer pauses, raise --journal-retention-bytes of the nodes"
               .formatted(LogReaders.describe(group)));

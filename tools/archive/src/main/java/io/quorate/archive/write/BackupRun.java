@@ -50,6 +50,7 @@ public final class BackupRun {
 
   private long cluster;
   private volatile long failures;
+  private volatile long removedAt = Status.NO_GAP;
   private volatile @Nullable Archiver archiver;
 
   /// Prepares a run of the backup.
@@ -163,6 +164,7 @@ public final class BackupRun {
   private void onRemoved(Archive archive) {
     loop.warn("the files of the archive %s are gone, so a new one begins".formatted(archive.id()));
     failures = status().failures() + 1;
+    removedAt = loop.elapsed();
     archiver = null;
     suffix = (suffix + 1) % ArchiveId.MAX_SUFFIX + 1;
     candidates.clear();
@@ -183,7 +185,7 @@ public final class BackupRun {
   /// Returns the latest [Status] of this backup run. Any thread may call this method.
   public Status status() {
     var present = archiver;
-    return (present == null ? Status.NONE : present.status()).withFailures(failures);
+    return (present == null ? Status.NONE : present.status()).withEarlier(failures, removedAt);
   }
 
   /// Stops the archiver, if there is one, as [Archiver#stop] describes.

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// @param markTime the newest time to which all groups can be restored
 /// @param baseTime the time of the newest base
 /// @param bytes the size of the archive
+/// @param gapAt a reading of [Loop#elapsed] for the newest gap, damage or loss of the archive, also
+///   if an earlier run has found it; [#NO_GAP] if there is none
 /// @param unverifiedMillis how much of the archive is unverified: the time from the point that the
 ///   last successful verification reached to the newest mark. If no verification has succeeded, the
 ///   time counts from the beginning of the archive
@@ -19,23 +21,25 @@ public record Status(
     long baseTime,
     long bytes,
     long gaps,
+    long gapAt,
     long failures,
     long clockSteps,
     long unverifiedMillis,
     boolean hasFailedVerification,
     @Nullable End end) {
-  static final Status NONE = new Status(0, 0, 0, 0, 0, 0, 0, false, null);
+  public static final long NO_GAP = Long.MIN_VALUE;
 
-  /// Returns this status with earlier failures added to its count.
-  ///
-  /// @param earlier the number of failures before the archive was opened
-  Status withFailures(long earlier) {
+  static final Status NONE = new Status(0, 0, 0, 0, NO_GAP, 0, 0, 0, false, null);
+
+  /// Returns this status together with the failures and the gap from before the archive was opened.
+  Status withEarlier(long earlierFailures, long earlierGapAt) {
     return new Status(
         markTime,
         baseTime,
         bytes,
         gaps,
-        failures + earlier,
+        Math.max(gapAt, earlierGapAt),
+        failures + earlierFailures,
         clockSteps,
         unverifiedMillis,
         hasFailedVerification,
