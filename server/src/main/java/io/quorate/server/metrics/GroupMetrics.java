@@ -2,6 +2,7 @@ package io.quorate.server.metrics;
 
 import io.quorate.base.accounts.AccountTree;
 import io.quorate.node.DurationHistogram;
+import io.quorate.node.Fitness;
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.groups.GroupLoad;
 import io.quorate.services.groups.ServedGroup;
@@ -48,12 +49,17 @@ public final class GroupMetrics {
             "quorate_group_size_in_use_bytes",
             "Size of a group to which its quota applies, in bytes.",
             LABELS,
-            values -> add(values, group -> (double) group.store().disk().bytesInUse()))
+            values -> addEach(values, _ -> true, group -> (double) group.store().disk().bytesInUse()))
         .gauges(
             "quorate_group_quota_bytes",
             "Storage size in bytes from which a group refuses writes.",
             LABELS,
-            values -> add(values, group -> quota(group.quota().limitBytes())))
+            values -> addEach(values, _ -> true, group -> quota(group.quota().limitBytes())))
+        .gauges(
+            "quorate_group_replica_unfit",
+            "1 for each replica on this node that refuses calls.",
+            LABELS,
+            values -> addEach(values, group -> group.group().fitness() != Fitness.FIT, _ -> 1))
         .counters(
             "quorate_group_calls_total",
             "Number of calls and streams that this node has passed to a group.",
@@ -169,16 +175,33 @@ public final class GroupMetrics {
       NodeMetrics.Values values,
       Predicate<ServedGroup> isMeant,
       ToDoubleFunction<ServedGroup> value) {
+    add(values, isMeant, value, MAX_GROUPS);
+  }
+
+  /// Adds a series for each group, also beyond [#MAX_GROUPS]. Alerts need that, because one group's
+  /// trouble disappears in a sum.
+  private void addEach(
+      NodeMetrics.Values values,
+      Predicate<ServedGroup> isMeant,
+      ToDoubleFunction<ServedGroup> value) {
+    add(values, isMeant, value, Integer.MAX_VALUE);
+  }
+
+  private void add(
+      NodeMetrics.Values values,
+      Predicate<ServedGroup> isMeant,
+      ToDoubleFunction<ServedGroup> value,
+      int maxSeries) {
     groups.ifPresent(served -> {
       var owners = served.ofDefault().store().policy().owners();
       var all = served.registry().all().stream().filter(isMeant).toList();
       all.stream()
-          .limit(MAX_GROUPS)
+          .limit(maxSeries)
           .forEach(each ->
               values.add(
                   value.applyAsDouble(each), each.name(), owners.getOrDefault(each.number(), "")));
-      if (all.size() > MAX_GROUPS) {
-        values.add(all.stream().skip(MAX_GROUPS).mapToDouble(value).sum(), OTHERS, "");
+      if (all.size() > maxSeries) {
+        values.add(all.stream().skip(maxSeries).mapToDouble(value).sum(), OTHERS, "");
       }
     });
   }

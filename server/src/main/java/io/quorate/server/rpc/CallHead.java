@@ -22,11 +22,17 @@ import org.jspecify.annotations.Nullable;
 /// @param metadata the parsed metadata, or an error status if a header is not valid
 /// @param clientVersion null if the client has sent none
 /// @param timeoutNanos the time that the client waits for the answer
+/// @param arrivedAt a reading of [System#nanoTime]
 record CallHead(
     CallOrigin caller,
     StatusOr<Rpc.Metadata> metadata,
     @Nullable String clientVersion,
-    long timeoutNanos) {
+    long timeoutNanos,
+    long arrivedAt) {
+  /// How much earlier than its timeout a client may give up, regardless of the timeout's length.
+  /// The Java client rounds its timeout up by as much as 200 ms.
+  private static final long EARLY_NANOS = 250_000_000;
+
   private static final Metadata.Key<String> CLIENT_VERSION =
       MetadataKeys.named(Headers.CLIENT_VERSION);
 
@@ -39,7 +45,7 @@ record CallHead(
             : StatusOr.fromStatus(
                 Status.INTERNAL.withDescription("quorate: malformed grpc-timeout: " + timeout));
     return new CallHead(
-        caller, metadata, headers.get(CLIENT_VERSION), GrpcTimeout.nanosOf(headers));
+        caller, metadata, headers.get(CLIENT_VERSION), GrpcTimeout.nanosOf(headers), System.nanoTime());
   }
 
   /// Returns the `CallHead` of a call that is carried inside the multiplexed stream to which this
@@ -49,7 +55,24 @@ record CallHead(
         caller,
         parse(caller, headers.keySet(), headers::get),
         clientVersion,
-        GrpcTimeout.nanosOf(headers.get(Headers.TIMEOUT)));
+        GrpcTimeout.nanosOf(headers.get(Headers.TIMEOUT)),
+        System.nanoTime());
+  }
+
+  /// The status code under which the call counts if its client cancels it now.
+  ///
+  /// A client whose deadline passes cancels its call like any other, and a little before the
+  /// timeout has passed here, because its time began earlier. So only the time tells the two apart.
+  Status.Code codeOfCancel() {
+    return isDeadline(System.nanoTime() - arrivedAt, timeoutNanos)
+        ? Status.Code.DEADLINE_EXCEEDED
+        : Status.Code.CANCELLED;
+  }
+
+  /// Whether a cancellation after this time is close enough to the timeout to be caused by it.
+  static boolean isDeadline(long elapsedNanos, long timeoutNanos) {
+    long tolerance = Math.min(EARLY_NANOS + timeoutNanos / 20, timeoutNanos / 3 * 2);
+    return elapsedNanos >= timeoutNanos - tolerance;
   }
 
   /// Opens the charge, which counts the call's memory in its client's account. Called on the node

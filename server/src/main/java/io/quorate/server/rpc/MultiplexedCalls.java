@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -151,24 +152,25 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
     }
   }
 
-  /// Ends the stream, and cancels its open calls.
+  /// Ends the stream. Its open calls fail with the same status, because that is what their client
+  /// sees.
   void end(Status status) {
     if (!isOver) {
-      cancelOpen();
+      endOpen(call -> call.abandon(status.getCode()));
       stream.close(status, new Metadata());
     }
   }
 
-  private void cancelOpen() {
+  private void endOpen(Consumer<UnaryCall> end) {
     isOver = true;
-    var cancelled = List.copyOf(open.values());
+    var ended = List.copyOf(open.values());
     open.clear();
-    cancelled.forEach(UnaryCall::onCancel);
+    ended.forEach(end);
   }
 
   @Override
   public void onCancel() {
-    cancelOpen();
+    endOpen(UnaryCall::onCancel);
     onComplete();
   }
 

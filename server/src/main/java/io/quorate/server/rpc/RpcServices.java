@@ -278,6 +278,7 @@ public final class RpcServices {
     var unaryCall =
         new UnaryCall(
             call,
+            head,
             counter,
             node,
             open,
@@ -302,6 +303,7 @@ public final class RpcServices {
     var streamCall =
         new StreamCall(
             call,
+            head,
             counter,
             node,
             loops.node(),

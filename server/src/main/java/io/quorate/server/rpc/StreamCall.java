@@ -44,12 +44,12 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   private static final int WINDOW_BYTES = 256 << 10;
 
   private final ServerCall<InputStream, Response> call;
+  private final CallHead head;
   private final RpcCounters.Method counter;
   private final Executor node;
   private final Executor loop;
   private final OpenCalls open;
   private final Charge charge;
-  private final long start = System.nanoTime();
 
   private StreamRpc.@Nullable Requests requests;
   private Tap tap = Tap.NONE;
@@ -80,12 +80,14 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   /// @param loop runs a task on the node loop, after the current one
   StreamCall(
       ServerCall<InputStream, Response> call,
+      CallHead head,
       RpcCounters.Method counter,
       Executor node,
       Executor loop,
       OpenCalls open,
       Function<Runnable, Charge> openCharge) {
     this.call = call;
+    this.head = head;
     this.counter = counter;
     this.node = node;
     this.loop = loop;
@@ -190,7 +192,7 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   public void onCancel() {
     if (!over) {
       tellCancel();
-      over(Status.Code.CANCELLED);
+      over(head.codeOfCancel());
     }
     onComplete();
   }
@@ -297,7 +299,7 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
     tap.onEnd();
     tap = Tap.NONE;
 
-    counter.countHandled(code, System.nanoTime() - start);
+    counter.countHandled(code, System.nanoTime() - head.arrivedAt());
     open.onClosed(this);
   }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The server's side of a gRPC call with one request and one response.
 final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Reply {
   private final ServerCall<InputStream, Response> call;
+  private final CallHead callHead;
   private final RpcCounters.Method counter;
   private final Executor node;
   private final OpenCalls open;
@@ -29,7 +30,6 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   private final BooleanSupplier isRefused;
 
   private final BiConsumer<Bytes, Rpc.Reply> rpc;
-  private final long start = System.nanoTime();
 
   private @Nullable Bytes request;
   private boolean over;
@@ -47,6 +47,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   /// @param rpc handles the request and answers through this call
   UnaryCall(
       ServerCall<InputStream, Response> call,
+      CallHead callHead,
       RpcCounters.Method counter,
       Executor node,
       OpenCalls open,
@@ -54,6 +55,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
       BooleanSupplier isRefused,
       BiConsumer<Bytes, Rpc.Reply> rpc) {
     this.call = call;
+    this.callHead = callHead;
     this.counter = counter;
     this.node = node;
     this.open = open;
@@ -116,11 +118,16 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
 
   @Override
   public void onCancel() {
+    abandon(callHead.codeOfCancel());
+  }
+
+  /// Ends the call without an answer, and counts it under the given code.
+  void abandon(Status.Code code) {
     taken();
     if (!over) {
       isCancelled = true;
       var action = whenCancelled;
-      over(Status.Code.CANCELLED);
+      over(code);
       if (action != null) {
         node.execute(action);
       }
@@ -206,6 +213,6 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
       whenCancelled = null;
       open.onAnswered(this);
     }
-    counter.countHandled(code, System.nanoTime() - start);
+    counter.countHandled(code, System.nanoTime() - callHead.arrivedAt());
   }
 }

@@ -43,6 +43,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ParameterizedClass(name = "{0} client loops")
@@ -201,6 +203,18 @@ class MultiplexedCallsTest {
     assertThat(onLoop(counters::unanswered)).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({"1n, DeadlineExceeded", "1H, Canceled"})
+  void cancelledCallCountsByItsTimeout(String timeout, String code) throws Exception {
+    open();
+    ask(get(1).addMetadata(Headers.TIMEOUT).addMetadata(timeout));
+
+    stream.sendMessage(CallRequest.newBuilder().setId(1).build());
+    ask(get(2));
+
+    assertThat(onLoop(() -> CancelledCallsTest.codesIn(counters))).containsExactly(code);
+  }
+
   @Test
   void badCallsFailAlone() throws Exception {
     open();
@@ -221,6 +235,8 @@ class MultiplexedCallsTest {
     stream.sendMessage(get(1).build());
 
     assertThat(ended().getDescription()).contains("must rise");
+    assertThat(onLoop(() -> CancelledCallsTest.codesIn(counters)))
+        .containsExactly("InvalidArgument");
     assertThat(onLoop(counters::unanswered)).isZero();
   }
 
