@@ -89,10 +89,20 @@ groups:
           summary: The leader of {{ $labels.job }} has changed more than 5 times in 15 minutes.
           description: The logs of the nodes name the reason for each change.
 
+      - alert: QuorateReplicaUnavailable
+        expr: quorate_replicas_unfit{job=~".*quorate.*"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a replica that refuses calls."
+          description: The metric quorate_group_replica_unfit names its group. Run quorate status, and read the log of the node.
+
+      # A wait for a lock or a leadership often ends at its deadline in a healthy cluster.
       - alert: QuorateCallsFail
         expr: >-
           sum by (job) (rate(grpc_server_handled_total{job=~".*quorate.*", grpc_type="unary",
-            grpc_code=~"Unavailable|DeadlineExceeded|ResourceExhausted|Internal|DataLoss"}[5m]))
+            grpc_code=~"Unavailable|DeadlineExceeded|ResourceExhausted|Internal|DataLoss"}[5m])
+            unless grpc_server_handled_total{job=~".*quorate.*", grpc_method=~"Lock|Campaign", grpc_code="DeadlineExceeded"})
           / sum by (job) (rate(grpc_server_handled_total{job=~".*quorate.*", grpc_type="unary"}[5m]))
           > 0.05
         for: 10m
@@ -180,6 +190,14 @@ groups:
         annotations:
           summary: The continuous backup {{ $labels.job }} has no recent moment.
           description: Check whether quorate backup run is running, and read its log.
+
+      # The counter of gaps does not do, because most gaps are found at the start, before the first scrape.
+      - alert: QuorateBackupGap
+        expr: min by (job) (quorate_backup_gap_age_seconds{job!=""}) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: The continuous backup {{ $labels.job }} has got a gap in the last hour.
+          description: No moment in the gap can be restored. quorate backup list shows it, and the log of quorate backup run says why.
 
       - alert: QuorateBackupUploadStale
         expr: min by (job) (quorate_backup_upload_age_seconds{job!=""}) > 60

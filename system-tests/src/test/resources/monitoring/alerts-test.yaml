@@ -247,6 +247,51 @@ tests:
               summary: 10% of the calls to quorate fail.
               description: Run quorate status, and check the load of the nodes.
 
+  - name: puts reach their deadline, and elsewhere only waits for locks do, and clients cancel
+    interval: 1m
+    input_series:
+      - series: grpc_server_handled_total{job="quorate", grpc_type="unary", grpc_method="Put", grpc_code="OK"}
+        values: 0+80x20
+      - series: grpc_server_handled_total{job="quorate", grpc_type="unary", grpc_method="Put", grpc_code="DeadlineExceeded"}
+        values: 0+20x20
+      - series: grpc_server_handled_total{job="quorate-b", grpc_type="unary", grpc_method="Lock", grpc_code="DeadlineExceeded"}
+        values: 0+30x20
+      - series: grpc_server_handled_total{job="quorate-b", grpc_type="unary", grpc_method="Campaign", grpc_code="DeadlineExceeded"}
+        values: 0+30x20
+      - series: grpc_server_handled_total{job="quorate-b", grpc_type="unary", grpc_method="Put", grpc_code="Canceled"}
+        values: 0+30x20
+      - series: grpc_server_handled_total{job="quorate-c", grpc_type="unary", grpc_method="Lock", grpc_code="Unavailable"}
+        values: 0+30x20
+    alert_rule_test:
+      - alertname: QuorateCallsFail
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: 20% of the calls to quorate fail.
+              description: Run quorate status, and check the load of the nodes.
+          - exp_labels: {job: quorate-c, severity: warning}
+            exp_annotations:
+              summary: 100% of the calls to quorate-c fail.
+              description: Run quorate status, and check the load of the nodes.
+
+  - name: one replica stays unavailable, and another one catches up
+    interval: 1m
+    input_series:
+      - series: quorate_replicas_unfit{job="quorate", instance="n1"}
+        values: 1x20
+      - series: quorate_replicas_unfit{job="quorate", instance="n2"}
+        values: 40 30 20 10 0x16
+    alert_rule_test:
+      - {alertname: QuorateReplicaUnavailable, eval_time: 9m}
+      - alertname: QuorateReplicaUnavailable
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: n1, severity: warning}
+            exp_annotations:
+              summary: n1 has a replica that refuses calls.
+              description: The metric quorate_group_replica_unfit names its group. Run quorate status, and read the log of the node.
+
   - name: one disk is slow
     interval: 1m
     input_series:
@@ -449,6 +494,25 @@ tests:
             exp_annotations:
               summary: The continuous backup ahead has no recent moment.
               description: Check whether quorate backup run is running, and read its log.
+
+  - name: one backup finds a gap before its first scrape, one has an old gap, and one has none
+    interval: 1m
+    input_series:
+      - series: quorate_backup_gap_age_seconds{job="backup"}
+        values: 10+60x70
+      - series: quorate_backup_gap_age_seconds{job="old"}
+        values: 86400+60x70
+      - series: quorate_backup_gap_age_seconds{job="whole"}
+        values: Inf Inf Inf
+    alert_rule_test:
+      - alertname: QuorateBackupGap
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: backup, severity: warning}
+            exp_annotations:
+              summary: The continuous backup backup has got a gap in the last hour.
+              description: No moment in the gap can be restored. quorate backup list shows it, and the log of quorate backup run says why.
+      - {alertname: QuorateBackupGap, eval_time: 61m}
 
   - name: the upload of a backup stops
     interval: 1m

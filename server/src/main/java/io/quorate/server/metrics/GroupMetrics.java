@@ -49,7 +49,8 @@ public final class GroupMetrics {
             "quorate_group_size_in_use_bytes",
             "Size of a group to which its quota applies, in bytes.",
             LABELS,
-            values -> addEach(values, _ -> true, group -> (double) group.store().disk().bytesInUse()))
+            values ->
+                addEach(values, _ -> true, group -> (double) group.store().disk().bytesInUse()))
         .gauges(
             "quorate_group_quota_bytes",
             "Storage size in bytes from which a group refuses writes.",

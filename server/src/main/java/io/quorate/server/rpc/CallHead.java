@@ -45,7 +45,11 @@ record CallHead(
             : StatusOr.fromStatus(
                 Status.INTERNAL.withDescription("quorate: malformed grpc-timeout: " + timeout));
     return new CallHead(
-        caller, metadata, headers.get(CLIENT_VERSION), GrpcTimeout.nanosOf(headers), System.nanoTime());
+        caller,
+        metadata,
+        headers.get(CLIENT_VERSION),
+        GrpcTimeout.nanosOf(headers),
+        System.nanoTime());
   }
 
   /// Returns the `CallHead` of a call that is carried inside the multiplexed stream to which this

@@ -63,8 +63,8 @@ class AlertInputsIT {
     return sum(address, "grpc_server_handled_total", '"' + method + '"', '"' + code + '"');
   }
 
-  /// Repeats a call until it counts as `DeadlineExceeded`. On a busy host, a call may arrive so late
-  /// that its node cannot tell.
+  /// Repeats a call until it counts as `DeadlineExceeded`. On a busy host, a call may arrive so
+  /// late that its node cannot tell.
   private static void awaitDeadline(String address, String method, ThrowingRunnable call)
       throws IOException {
     double before = handled(address, method, "DeadlineExceeded");
