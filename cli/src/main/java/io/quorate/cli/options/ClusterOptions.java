@@ -55,6 +55,13 @@ public final class ClusterOptions {
               + " --help. A command that concerns all groups rejects it.")
   public String group = "";
 
+  @Option(
+      names = "--write-plainly",
+      description =
+          "Write without a session, as etcdctl does. A write that has failed may then take effect"
+              + " later. Changes of users, groups and members need this while a node runs 0.9.0.")
+  boolean writesPlainly;
+
   @Mixin SecurityOptions security = new SecurityOptions();
 
   /// Returns the name of the group that the command works on, which is `default` unless the user
@@ -287,9 +294,11 @@ public final class ClusterOptions {
   /// @param addresses the endpoints to call; if there are none, the default endpoint is called
   private ClientBuilder builder(List<String> addresses) {
     Logging.silenceClient();
-    return QuorateClient.builder()
-        .endpoints(addresses.isEmpty() ? defaultEndpoints() : addresses)
-        .timeout(timeout());
+    var client =
+        QuorateClient.builder()
+            .endpoints(addresses.isEmpty() ? defaultEndpoints() : addresses)
+            .timeout(timeout());
+    return writesPlainly ? client.writingPlainly() : client;
   }
 
   private Duration timeout() {

@@ -116,6 +116,14 @@ public final class MemberClient implements AutoCloseable {
     return link.call(method, List.of(request), headers, side.settings.timeout()).getFirst();
   }
 
+  /// Returns a client whose calls carry this place in a session. It shares this client's
+  /// connection.
+  MemberClient numbered(String sequence) {
+    var all = new TreeMap<>(headers);
+    all.put(Headers.SESSION, sequence);
+    return new MemberClient(side, url, link, all);
+  }
+
   private Map<String, String> headersWith(String token) {
     var all = new TreeMap<>(headers);
     if (!token.isEmpty()) {
