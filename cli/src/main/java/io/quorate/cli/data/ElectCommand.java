@@ -114,6 +114,11 @@ public final class ElectCommand extends ClusterCommand {
           public void onLost() {
             supervisor.onLost();
           }
+
+          @Override
+          public void onExit() {
+            supervisor.onExit();
+          }
         };
     try (var candidacy = election.stand(candidate, listener)) {
       var held = elected.take();

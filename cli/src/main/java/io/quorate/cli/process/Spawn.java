@@ -3,17 +3,14 @@ package io.quorate.cli.process;
 import static io.quorate.cli.process.CLibrary.call;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -31,7 +28,7 @@ final class Spawn {
   /// Enough bytes for each opaque struct of `spawn.h`, and for a `sigset_t`.
   private static final int STRUCT_BYTES = 1024;
 
-  private static final short POSIX_SPAWN_SETSIGMASK = 8;
+  private static final int POSIX_SPAWN_SETSIGMASK = 8;
   private static final int ENOEXEC = 8;
 
   private Spawn() {}
@@ -42,59 +39,66 @@ final class Spawn {
   static ProcessHandle start(List<String> command, Map<String, String> environment)
       throws IOException {
     try (var arena = Arena.ofConfined()) {
-      var spawn = function("posix_spawnp", ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS);
       var pid = arena.allocate(JAVA_INT);
-      var actions = closingOwnDescriptors(arena);
-      var attributes = unblockingSignals(arena);
-      var variables = variables(environment, arena);
-      // A shell runs a script without a first line of `#!`, as with execvp(3).
-      var inShell =
-          Stream.concat(Stream.of("/bin/sh", "-c", "exec \"$0\" \"$@\""), command.stream());
-      int error = ENOEXEC;
-      for (var words : List.of(command, inShell.toList())) {
-        if (error == ENOEXEC) {
-          var arguments = array(words.stream().map(arena::allocateFrom).toList(), arena);
-          var program = arguments.get(ADDRESS, 0);
-          error = call(spawn, pid, program, actions, attributes, arguments, variables);
-        }
+      long actions = closingOwnDescriptors(arena);
+      long attributes = unblockingSignals(arena);
+      long variables = variables(environment, arena).address();
+      ToIntFunction<Stream<String>> spawn =
+          words -> {
+            var arguments = array(words.map(arena::allocateFrom).toList(), arena);
+            long program = arguments.get(ADDRESS, 0).address();
+            return (int)
+                call(
+                    "posix_spawnp",
+                    pid.address(),
+                    program,
+                    actions,
+                    attributes,
+                    arguments.address(),
+                    variables);
+          };
+      int error = spawn.applyAsInt(command.stream());
+      if (error == ENOEXEC) {
+        // A shell runs a script that does not begin with `#!`, as with execvp(3).
+        var shell = Stream.of("/bin/sh", "-c", "exec \"$0\" \"$@\"");
+        error = spawn.applyAsInt(Stream.concat(shell, command.stream()));
       }
-      call(function("posix_spawn_file_actions_destroy", ADDRESS), actions);
-      call(function("posix_spawnattr_destroy", ADDRESS), attributes);
+      call("posix_spawn_file_actions_destroy", actions);
+      call("posix_spawnattr_destroy", attributes);
       if (error != 0) {
-        throw new IOException("cannot run \"%s\": %s".formatted(command.getFirst(), reason(error)));
+        var reason = text(MemorySegment.ofAddress(call("strerror", error)));
+        throw new IOException("cannot run \"%s\": %s".formatted(command.getFirst(), reason));
       }
       return ProcessHandle.of(pid.get(JAVA_INT, 0)).orElseThrow();
     }
   }
 
-  private static MemorySegment closingOwnDescriptors(Arena arena) {
-    var actions = arena.allocate(STRUCT_BYTES, Long.BYTES);
-    call(function("posix_spawn_file_actions_init", ADDRESS), actions);
-    var duplicate = function("posix_spawn_file_actions_adddup2", ADDRESS, JAVA_INT, JAVA_INT);
-    var close = function("posix_spawn_file_actions_addclose", ADDRESS, JAVA_INT);
+  private static long closingOwnDescriptors(Arena arena) {
+    long actions = newStruct(arena);
+    call("posix_spawn_file_actions_init", actions);
     var ofCaller = List.of(System.getProperty(DESCRIPTORS, "").split(" "));
     IntStream.iterate(3, number -> number + 1)
         .filter(number -> !ofCaller.contains(Integer.toString(number)))
         .limit(MAX_OWN_DESCRIPTORS)
         .forEach(number -> {
           // The number is opened first, because POSIX lets the closing of a free number fail.
-          call(duplicate, actions, 0, number);
-          call(close, actions, number);
+          call("posix_spawn_file_actions_adddup2", actions, 0, number);
+          call("posix_spawn_file_actions_addclose", actions, number);
         });
     return actions;
   }
 
   /// Returns attributes that clear the signal mask, because the JVM's threads block SIGQUIT.
-  private static MemorySegment unblockingSignals(Arena arena) {
-    var attributes = arena.allocate(STRUCT_BYTES, Long.BYTES);
-    var noSignals = arena.allocate(STRUCT_BYTES, Long.BYTES);
-    call(function("posix_spawnattr_init", ADDRESS), attributes);
-    call(function("posix_spawnattr_setsigmask", ADDRESS, ADDRESS), attributes, noSignals);
-    call(
-        function("posix_spawnattr_setflags", ADDRESS, JAVA_SHORT),
-        attributes,
-        POSIX_SPAWN_SETSIGMASK);
+  private static long unblockingSignals(Arena arena) {
+    long attributes = newStruct(arena);
+    call("posix_spawnattr_init", attributes);
+    call("posix_spawnattr_setsigmask", attributes, newStruct(arena));
+    call("posix_spawnattr_setflags", attributes, POSIX_SPAWN_SETSIGMASK);
     return attributes;
+  }
+
+  private static long newStruct(Arena arena) {
+    return arena.allocate(STRUCT_BYTES, Long.BYTES).address();
   }
 
   /// Encodes an environment. A variable that this process has too keeps its bytes, which need not
@@ -124,21 +128,8 @@ final class Spawn {
     return array;
   }
 
-  private static String reason(int error) {
-    var strerror = CLibrary.function("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
-    try {
-      return text((MemorySegment) strerror.invokeExact(error));
-    } catch (Throwable e) {
-      throw new IllegalStateException("cannot call strerror", e);
-    }
-  }
-
   @SuppressWarnings("restricted") // the jar's manifest enables native access
   private static String text(MemorySegment pointer) {
     return pointer.reinterpret(Long.MAX_VALUE).getString(0);
-  }
-
-  private static MethodHandle function(String name, MemoryLayout... parameters) {
-    return CLibrary.function(name, FunctionDescriptor.of(JAVA_INT, parameters));
   }
 }

@@ -1,13 +1,8 @@
 package io.quorate.cli.process;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.invoke.MethodHandle;
 import java.util.OptionalInt;
 
 /// Makes this process the parent of its orphaned descendants, so that a process which turns itself
@@ -20,21 +15,9 @@ final class Subreaper {
   /// A shell reports the end by signal N as this number plus N.
   static final int SIGNAL_BASE = 128;
 
-  private final MethodHandle waitpid =
-      CLibrary.function("waitpid", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
-
   Subreaper() {
     if (System.getProperty("os.name").equals("Linux")) {
-      var prctl =
-          CLibrary.function(
-              "prctl",
-              FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG),
-              Linker.Option.firstVariadicArg(1));
-      try {
-        prctl.invokeExact(PR_SET_CHILD_SUBREAPER, 1L);
-      } catch (Throwable e) {
-        throw new IllegalStateException("cannot call prctl", e);
-      }
+      CLibrary.call("prctl", PR_SET_CHILD_SUBREAPER, 1);
     }
   }
 
@@ -44,7 +27,7 @@ final class Subreaper {
   OptionalInt reap(ProcessHandle child) {
     try (var arena = Arena.ofConfined()) {
       var result = arena.allocate(JAVA_INT);
-      if (CLibrary.call(waitpid, (int) child.pid(), result, WNOHANG) <= 0) {
+      if ((int) CLibrary.call("waitpid", child.pid(), result.address(), WNOHANG) <= 0) {
         return OptionalInt.empty();
       }
       int status = result.get(JAVA_INT, 0);

@@ -83,6 +83,11 @@ public final class Candidacy implements AutoCloseable {
       }
     }
 
+    @Override
+    public void onExit() {
+      listener.onExit();
+    }
+
     void lead(HeldLock leadership) {
       boolean isElected = stands() && leadership.isHeld();
       boolean isLost;

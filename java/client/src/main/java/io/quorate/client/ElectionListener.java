@@ -18,4 +18,8 @@ public interface ElectionListener {
   default void onFailure(QuorateException failure) {
     Warnings.log("a candidate has failed and tries again", failure);
   }
+
+  /// Called when the JVM is shutting down while this client leads. The shutdown waits until this
+  /// method has returned, and the leadership is kept meanwhile.
+  default void onExit() {}
 }

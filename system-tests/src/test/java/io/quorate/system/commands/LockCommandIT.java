@@ -91,6 +91,21 @@ class LockCommandIT {
     }
   }
 
+  /// The process that the client starts at its exit must not count as a process of the job.
+  @Test
+  void signalEndsTheCommandOfALeaderWithoutAKill() throws Exception {
+    var script = "trap 'sleep 3; exit' TERM; sleep 100 & echo up; wait";
+    var process = new ProcessBuilder(command("elect", "e", "v", "--", "sh", "-c", script)).start();
+    try {
+      assertThat(process.inputReader().readLine()).isEqualTo("up");
+      process.toHandle().destroy();
+      assertThat(process.errorReader().lines()).isEmpty();
+      assertThat(client.election("e").leader()).isEmpty();
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
   /// Both workers ignore SIGTERM. One is a daemon, and the other has dropped its environment.
   @ParameterizedTest
   @CsvSource({"lock, KILL", "lock, STOP", "elect, KILL"})
