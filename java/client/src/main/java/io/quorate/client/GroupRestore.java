@@ -41,10 +41,6 @@ public final class GroupRestore {
   private final ArrayDeque<Sent> underWay = new ArrayDeque<>();
   private int window = 1;
 
-  GroupRestore(Calls calls, int id, int featureLevel) {
-    this(calls, BeginRestoreResponse.newBuilder().setId(id).setFeatureLevel(featureLevel).build());
-  }
-
   GroupRestore(Calls calls, BeginRestoreResponse begun) {
     this.calls = calls;
     id = begun.getId();
@@ -109,7 +105,8 @@ public final class GroupRestore {
   /// last part of the snapshot must have been sent.
   public void finish() {
     awaitAll();
-    call(GroupsGrpc.getFinishRestoreMethod(), EndRestoreRequest.newBuilder().setId(id).build());
+    var request = EndRestoreRequest.newBuilder().setId(id).build();
+    calls.change(GroupsGrpc.getFinishRestoreMethod(), request, 0, Call.Kind.IDEMPOTENT_WRITE);
   }
 
   /// Cancels the restore and deletes the partly restored group, unless [#finish] has already given

@@ -14,6 +14,8 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.RestoreResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class GroupRestoreTest {
+  private static final Instant NODE_TIME = Instant.parse("2040-01-01T00:00:00Z");
+
   /// A fake service that accepts the one-byte parts of a restore in their order. It delays each
   /// part so that a later one can overtake it, until that has happened once.
   private static final class Service extends GroupsGrpc.GroupsImplBase {
@@ -41,7 +45,8 @@ class GroupRestoreTest {
     @Override
     public void beginRestore(
         BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> answer) {
-      answer.onNext(BeginRestoreResponse.getDefaultInstance());
+      answer.onNext(
+          BeginRestoreResponse.newBuilder().setWallMillis(NODE_TIME.toEpochMilli()).build());
       answer.onCompleted();
     }
 
@@ -89,11 +94,21 @@ class GroupRestoreTest {
 
   private static void restore(Service service) throws IOException {
     try (var fake = new Fake(service)) {
-      var restore = fake.client.groups().beginRestore("copy", "", GroupOptions.NONE, false);
+      var restore =
+          fake.client.writingPlainly().groups().beginRestore("copy", "", GroupOptions.NONE, false);
       for (byte part = 0; part < 20; part++) {
         restore.sendAhead(ByteBuffer.wrap(new byte[] {part}));
       }
       restore.finish();
+    }
+  }
+
+  @Test
+  void timeIsThatOfTheNode() throws Exception {
+    try (var fake = new Fake(new Service(Status.OK))) {
+      var restore =
+          fake.client.writingPlainly().groups().beginRestore("copy", "", GroupOptions.NONE, false);
+      assertThat(restore.clusterTime()).isBetween(NODE_TIME, NODE_TIME.plus(Duration.ofDays(1)));
     }
   }
 
