@@ -1,5 +1,6 @@
 package io.quorate.simulation.runs;
 
+import io.quorate.simulation.workloads.admins.AdminWorkload;
 import static io.quorate.simulation.checks.ViolationException.check;
 import static java.util.Objects.requireNonNull;
 
@@ -81,6 +82,9 @@ public final class Simulation {
   /// The operator who changes members and protocols, or null in a run without such changes.
   private final @Nullable Operator operator;
 
+  /// The administrators who use the Java client, or null in a run without them.
+  private final @Nullable AdminWorkload admins;
+
   /// Sets up a run.
   ///
   /// @param machine a user's machine that is the only workload, or null if the seed draws the
@@ -107,6 +111,12 @@ public final class Simulation {
     operator =
         mix.parts.contains(Part.CHANGES) ? new Operator(cluster, draw.split(), mix.habits) : null;
     addWorkloads(draw);
+    var ofAdmins = new Draw(plan.seed() * 43).split();
+    boolean hasAdmins = (operator != null || mix.parts.contains(Part.USERS)) && ofAdmins.chance(0.5);
+    admins = hasAdmins ? new AdminWorkload(cluster, ofAdmins, operator == null) : null;
+    if (admins != null) {
+      workloads.add(admins);
+    }
     if (mix.parts.contains(Part.MACHINES)) {
       MachineHistory<?, ?, ?> history =
           machine != null ? machine : new MachineHistory<>(Digest.SUBJECT);
@@ -327,6 +337,9 @@ public final class Simulation {
   }
 
   private void awaitChanges() {
+    if (admins != null) {
+      admins.awaitEnd();
+    }
     if (operator != null) {
       operator.awaitChanges();
     }

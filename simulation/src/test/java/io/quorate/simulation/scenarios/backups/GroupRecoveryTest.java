@@ -1,5 +1,12 @@
 package io.quorate.simulation.scenarios.backups;
 
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.client.core.View;
+import io.quorate.client.core.AdminSessions;
+import io.quorate.simulation.faults.Fault;
+import io.quorate.simulation.workloads.clients.ClientNetwork;
+import io.quorate.simulation.workloads.clients.SimulatedClient;
+import io.quorate.simulation.world.GroupUpload;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_A;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_B;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
@@ -756,6 +763,87 @@ class GroupRecoveryTest {
     lose(GROUP_A, 1);
     recover("a");
     assertEnded(true);
+  }
+
+  private AdminCall<?> deleteByForce(String group) {
+    var call = calls.delete(running().getFirst(), group, true);
+    scenario.until("the deletion ends", call::isOver);
+    return call;
+  }
+
+  @Test
+  void forcedDeletionDeliversTheDecisionThatASurvivorKnows() {
+    place(2, 2);
+    decide(prepare());
+    lose(GROUP_A, 1);
+
+    assertThat(deleteByForce("a").isDone()).isTrue();
+
+    assertThat(content("b")).containsKey("both");
+  }
+
+  @Test
+  void forcedDeletionNeedsNoSurvivor() {
+    place(2, 2);
+    prepare();
+    lose(GROUP_A, 0);
+
+    assertThat(deleteByForce("a").isDone()).isTrue();
+
+    assertThat(content("b")).doesNotContainKey("both");
+  }
+
+  @Test
+  void forcedDeletionKeepsADecisionThatALostParticipantNeeds() {
+    place(2, 2);
+    decide(prepare());
+    lose(GROUP_A, 1);
+    lose(GROUP_B, 1);
+
+    assertThat(deleteByForce("a").error()).contains("transactions that are not finished");
+
+    assertThat(deleteByForce("b").isDone()).isTrue();
+    assertThat(deleteByForce("a").isDone()).isTrue();
+  }
+
+  @Test
+  void restoreInPlaceOfALostCoordinatorDeliversItsDecision() {
+    place(2, 2);
+    decide(prepare());
+    lose(GROUP_A, 1);
+
+    var upload = new GroupUpload(scenario.cluster, "a", () -> running().getFirst(), GroupUpload.STEPS);
+    upload.begin("raft");
+    scenario.until("the restore ends", upload::isOver);
+
+    assertThat(upload.isRestored()).isTrue();
+    assertThat(content("b")).containsKey("both");
+  }
+
+  @Test
+  void cancelledRecoveryHasNoEffect() {
+    place(2, 2);
+    lose(GROUP_A, 1);
+    scenario.world.run(3 * SECOND);
+    var at = running().getFirst();
+    var client = new SimulatedClient(scenario.world, scenario.cluster.root, new Draw(1), List.of(at.host));
+    var task = client.core().begin(View.DEFAULT.within(SECOND));
+    var request = of("a").build();
+    // The request arrives only when the client has given up, and is followed by its cancellation.
+    client.network().tap(new ClientNetwork.Tap() {
+      @Override
+      public void onRequest(Object sent, Rpc.Metadata metadata) {
+        if (sent.equals(request)) {
+          client.network().silence(at.host, Fault.Way.IN, 2 * SECOND);
+        }
+      }
+    });
+
+    var call = AdminSessions.ofCluster(task).change(task, GroupsGrpc.getRecoverMethod(), request);
+    scenario.until("the call fails", call::hasEnded);
+    scenario.world.run(20 * SECOND);
+
+    assertThat(directory(at).numberOf("a")).hasValue(GROUP_A);
   }
 
   @Test

@@ -1,5 +1,11 @@
 package io.quorate.simulation.scenarios.users;
 
+import io.quorate.store.etcd.session.Sessions;
+import io.quorate.api.quorate.OpenSessionRequest;
+import io.quorate.client.core.View;
+import io.quorate.simulation.scenarios.fixtures.ClientScenario;
+import io.quorate.simulation.workloads.clients.SimulatedClient;
+import io.quorate.simulation.world.Draw;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +58,7 @@ class OverloadTest {
   /// Starts a call and records its answer. Must run on the node's loop.
   private void call(String group, String method, MessageLite request) {
     new ServedCall(
-            "etcdserverpb." + method,
+            method.contains(".") ? method : "etcdserverpb." + method,
             Rpc.Metadata.NONE.in(group),
             _ -> answers.add(group),
             status -> {
@@ -128,5 +134,36 @@ class OverloadTest {
       call(FLOOD, "Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(1).build());
     });
     assertThat(answers).containsExactlyInAnyOrder(NEIGHBOUR, FLOOD);
+  }
+
+  /// Puts a key with a new Java client, and returns the failure; null if the put has succeeded.
+  private Failure failureOfPut() {
+    var client = new SimulatedClient(scenario.world, scenario.cluster.caller, new Draw(1), List.of(host));
+    var failures = new ArrayList<Failure>();
+    var put = ClientScenario.put(client, View.DEFAULT.inGroup(FLOOD), "order", "paid");
+    put.handle(_ -> failures.add(null), why -> failures.add(why.reason()));
+    scenario.until("the put ends", put::hasEnded);
+    return failures.getFirst();
+  }
+
+  @Test
+  void sessionsHaveRoomThatLeasesCannotTakeAndAWriteWithoutOneIsRefused() {
+    var grant = LeaseGrantRequest.newBuilder().setTTL(3_600).build();
+    for (int round = 0; round < 8; round++) {
+      run(() -> repeat(1_000, FLOOD, "Lease/LeaseGrant", grant));
+    }
+    assertThat(answers).containsOnly(Failure.TOO_MANY_LEASES.text());
+    var store = scenario.cluster.stores(FLOOD).getFirst();
+
+    assertThat(failureOfPut()).isNull();
+    assertThat(store.subject(Sessions.class).count()).isOne();
+
+    var open = OpenSessionRequest.newBuilder().setTtl(3_600).build();
+    for (int round = 0; round < 2; round++) {
+      run(() -> repeat(1_000, FLOOD, "quorate.v1.Sessions/Open", open));
+    }
+    long revision = store.revision();
+    assertThat(failureOfPut()).isEqualTo(Failure.NO_ROOM_FOR_SESSION);
+    assertThat(store.revision()).isEqualTo(revision);
   }
 }
