@@ -35,6 +35,10 @@ import io.quorate.api.quorate.MoveStateRequest;
 import io.quorate.api.quorate.MoveStateResponse;
 import io.quorate.api.quorate.MoveStepRequest;
 import io.quorate.api.quorate.MoveStepResponse;
+import io.quorate.api.quorate.OpenAdminSessionRequest;
+import io.quorate.api.quorate.OpenSessionResponse;
+import io.quorate.api.quorate.SettleAdminRequest;
+import io.quorate.api.quorate.SettleResponse;
 import io.quorate.api.quorate.TakeoversRequest;
 import io.quorate.api.quorate.TakeoversResponse;
 import io.quorate.api.quorate.TenantRequest;
@@ -152,7 +156,15 @@ final class FakeGroup implements FakeServer {
             .isEqualTo(AlarmRequest.AlarmAction.GET);
         yield AlarmResponse.getDefaultInstance();
       }
-      default -> answerAboutUsers(url, request);
+      case OpenAdminSessionRequest _ ->
+          OpenSessionResponse.newBuilder().setSession("1-1-1").build();
+      case SettleAdminRequest _ -> SettleResponse.getDefaultInstance();
+      default -> {
+        if (method.matches(".*(Add|Delete|Enable)")) {
+          assertThat(headers).as("the number of %s", method).containsKey(Headers.SESSION);
+        }
+        yield answerAboutUsers(url, request);
+      }
     };
   }
 

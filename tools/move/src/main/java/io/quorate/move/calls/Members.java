@@ -28,6 +28,7 @@ public final class Members implements AutoCloseable {
   private final Side side;
   private final Map<String, String> headers;
   private final Clock clock;
+  private final Changes changes = new Changes(this);
   private volatile List<MemberClient> connections = List.of();
   private volatile int current;
   private volatile long lastOutage;
@@ -87,6 +88,12 @@ public final class Members implements AutoCloseable {
 
   public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
     return atOne(member -> member.call(method, request));
+  }
+
+  /// Changes users, roles or groups of Quorate, so that the change never takes effect after a later
+  /// one. Only one thread may call this method.
+  <Q> void change(MethodDescriptor<Q, ?> method, Q request) {
+    changes.make(method, request);
   }
 
   /// Runs a piece of work entirely at one member. If it fails there with a transient error or a

@@ -209,11 +209,11 @@ public record QuorateUsers(Members members, Clock clock) {
         AuthGrpc.getUserDeleteMethod(), AuthUserDeleteRequest.newBuilder().setName(user).build());
   }
 
-  /// Makes a change, and ignores the errors which say that it is already made. A call that is
-  /// repeated after a lost answer gets such an error.
+  /// Makes a change, and ignores the errors which say that it is already made. A repeated move gets
+  /// such errors.
   private <Q, A> void change(MethodDescriptor<Q, A> method, Q request) {
     try {
-      var _ = members.call(method, request);
+      members.change(method, request);
     } catch (MoveException e) {
       if (!e.is(
           Failure.USER_EXISTS,

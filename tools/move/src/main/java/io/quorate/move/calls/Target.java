@@ -259,15 +259,13 @@ public final class Target implements AutoCloseable {
   }
 
   public void create() {
-    var _ =
-        members.call(
-            GroupsGrpc.getCreateMethod(), CreateGroupRequest.newBuilder().setName(group).build());
+    members.change(
+        GroupsGrpc.getCreateMethod(), CreateGroupRequest.newBuilder().setName(group).build());
   }
 
   public void delete() {
-    var _ =
-        members.call(
-            GroupsGrpc.getDeleteMethod(), DeleteGroupRequest.newBuilder().setName(group).build());
+    members.change(
+        GroupsGrpc.getDeleteMethod(), DeleteGroupRequest.newBuilder().setName(group).build());
   }
 
   public RangeResponse range(RangeRequest request) {
