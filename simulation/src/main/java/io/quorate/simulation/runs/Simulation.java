@@ -1,6 +1,5 @@
 package io.quorate.simulation.runs;
 
-import io.quorate.simulation.workloads.admins.AdminWorkload;
 import static io.quorate.simulation.checks.ViolationException.check;
 import static java.util.Objects.requireNonNull;
 
@@ -24,6 +23,7 @@ import io.quorate.simulation.trials.RecoveryTrial;
 import io.quorate.simulation.trials.RestoreTrial;
 import io.quorate.simulation.trials.SicknessTrial;
 import io.quorate.simulation.workloads.Workload;
+import io.quorate.simulation.workloads.admins.AdminWorkload;
 import io.quorate.simulation.workloads.archive.ArchiveWorkload;
 import io.quorate.simulation.workloads.keys.KeyWorkload;
 import io.quorate.simulation.workloads.machines.MachineWorkload;
@@ -112,7 +112,8 @@ public final class Simulation {
         mix.parts.contains(Part.CHANGES) ? new Operator(cluster, draw.split(), mix.habits) : null;
     addWorkloads(draw);
     var ofAdmins = new Draw(plan.seed() * 43).split();
-    boolean hasAdmins = (operator != null || mix.parts.contains(Part.USERS)) && ofAdmins.chance(0.5);
+    boolean hasAdmins =
+        (operator != null || mix.parts.contains(Part.USERS)) && ofAdmins.chance(0.5);
     admins = hasAdmins ? new AdminWorkload(cluster, ofAdmins, operator == null) : null;
     if (admins != null) {
       workloads.add(admins);

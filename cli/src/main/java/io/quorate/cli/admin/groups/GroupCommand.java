@@ -156,8 +156,9 @@ public final class GroupCommand extends CommandGroup {
     @Option(
         names = "--force",
         description =
-            "Delete it even if it has lost its quorum. Unfinished transactions that it coordinates"
-                + " are aborted in the other groups, even if they were committed.")
+            "Delete it even if it has lost its quorum. The other groups first get each commit that"
+                + " it or a surviving replica knows. Its other unfinished transactions are"
+                + " aborted.")
     boolean isForced;
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.simulation.workloads.admins;
 
 import static io.quorate.simulation.checks.ViolationException.check;
+
 import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthStatusRequest;
 import io.quorate.client.core.CallError;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-
 
 /// Administrators who turn [Setting]s on and off with the real Java client, which repeats its calls
 /// under the faults. Each setting has one change at a time, so its state is always known: a change
@@ -49,7 +49,12 @@ public final class AdminWorkload implements Workload {
     this.cluster = cluster;
     this.world = cluster.world;
     this.draw = draw;
-    var settings = new ArrayList<>(List.of(draw.chance(0.5) ? Setting.role() : Setting.user(), Setting.group(draw.chance(0.5)), Setting.alarm("a")));
+    var settings =
+        new ArrayList<>(
+            List.of(
+                draw.chance(0.5) ? Setting.role() : Setting.user(),
+                Setting.group(draw.chance(0.5)),
+                Setting.alarm("a")));
     if (changesMembers) {
       settings.add(Setting.member());
     }
@@ -107,7 +112,13 @@ public final class AdminWorkload implements Workload {
 
     private void act(KvStore store) {
       boolean found = setting.isOn().test(store);
-      check(isOn == null || isOn == found, "K8", "the %s is %s after %s", setting, found ? "on" : "off", lastOutcome);
+      check(
+          isOn == null || isOn == found,
+          "K8",
+          "the %s is %s after %s",
+          setting,
+          found ? "on" : "off",
+          lastOutcome);
       isOn = found;
       if (found || world.timeline().now() < until) {
         change(draw.pick(clients), found, store);
@@ -145,13 +156,17 @@ public final class AdminWorkload implements Workload {
       lastOutcome = outcome;
     }
 
-    /// Reads with the client whose change has failed, as the manual says. After that read, the change
-    /// must not take effect any more.
+    /// Reads with the client whose change has failed, as the manual says. After that read, the
+    /// change must not take effect any more.
     private void awaitCancellation(SimulatedClient client) {
       var request = AuthStatusRequest.getDefaultInstance();
       client
-          .call(View.DEFAULT.inGroup(setting.group()), task -> task.readSettled(AuthGrpc.getAuthStatusMethod(), request))
-          .handle(_ -> look(this::act), _ -> client.later(SECOND / 10, () -> awaitCancellation(client)));
+          .call(
+              View.DEFAULT.inGroup(setting.group()),
+              task -> task.readSettled(AuthGrpc.getAuthStatusMethod(), request))
+          .handle(
+              _ -> look(this::act),
+              _ -> client.later(SECOND / 10, () -> awaitCancellation(client)));
     }
 
     /// Passes on the store of a random node, after a read barrier there.
@@ -169,18 +184,22 @@ public final class AdminWorkload implements Workload {
                   var store = cluster.machines.all(host).get(number);
                   if (store != null && !pending.isEmpty()) {
                     pending.clear();
- world.timeline().in(0, () -> then.accept(store));
+                    world.timeline().in(0, () -> then.accept(store));
                   }
                 };
             group.barrier(Callback.of(passed::accept, _ -> {}));
           }
         });
       }
-      world.timeline().in(SECOND / 2, () -> {
-        if (!pending.isEmpty()) {
-          look(pending.removeFirst());
-        }
-      });
+      world
+          .timeline()
+          .in(
+              SECOND / 2,
+              () -> {
+                if (!pending.isEmpty()) {
+                  look(pending.removeFirst());
+                }
+              });
     }
   }
 }

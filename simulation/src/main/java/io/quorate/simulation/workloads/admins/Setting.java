@@ -1,7 +1,5 @@
 package io.quorate.simulation.workloads.admins;
 
-import io.quorate.client.core.Done;
-import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.AlarmRequest;
 import io.quorate.api.AuthGrpc;
@@ -17,13 +15,13 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.client.core.AdminSessions;
+import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.NodeEntry;
 import io.quorate.store.etcd.alarm.Alarm;
-
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -53,8 +51,16 @@ public record Setting(
         "role",
         GroupEntry.DEFAULT,
         store -> store.policy().roles().containsKey(NAME),
-        task -> change(task, AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(NAME).build()),
-        (task, _) -> change(task, AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(NAME).build()));
+        task ->
+            change(
+                task,
+                AuthGrpc.getRoleAddMethod(),
+                AuthRoleAddRequest.newBuilder().setName(NAME).build()),
+        (task, _) ->
+            change(
+                task,
+                AuthGrpc.getRoleDeleteMethod(),
+                AuthRoleDeleteRequest.newBuilder().setRole(NAME).build()));
   }
 
   public static Setting user() {
@@ -62,8 +68,16 @@ public record Setting(
         "user",
         GroupEntry.DEFAULT,
         store -> store.policy().user(NAME) != null,
-        task -> change(task, AuthGrpc.getUserAddMethod(), AuthUserAddRequest.newBuilder().setName(NAME).setPassword(NAME).build()),
-        (task, _) -> change(task, AuthGrpc.getUserDeleteMethod(), AuthUserDeleteRequest.newBuilder().setName(NAME).build()));
+        task ->
+            change(
+                task,
+                AuthGrpc.getUserAddMethod(),
+                AuthUserAddRequest.newBuilder().setName(NAME).setPassword(NAME).build()),
+        (task, _) ->
+            change(
+                task,
+                AuthGrpc.getUserDeleteMethod(),
+                AuthUserDeleteRequest.newBuilder().setName(NAME).build()));
   }
 
   public static Setting group(boolean deletesByForce) {
@@ -72,7 +86,11 @@ public record Setting(
         deletesByForce ? "group that is deleted by force" : "group",
         GroupEntry.DEFAULT,
         store -> store.groups().named(NAME) != null,
-        task -> change(task, GroupsGrpc.getCreateMethod(), CreateGroupRequest.newBuilder().setName(NAME).build()),
+        task ->
+            change(
+                task,
+                GroupsGrpc.getCreateMethod(),
+                CreateGroupRequest.newBuilder().setName(NAME).build()),
         (task, _) -> change(task, GroupsGrpc.getDeleteMethod(), deletion));
   }
 
@@ -82,13 +100,22 @@ public record Setting(
         "member",
         GroupEntry.DEFAULT,
         store -> learnerIn(store) != 0,
-        task -> change(task, ClusterGrpc.getMemberAddMethod(), MemberAddRequest.newBuilder().addPeerURLs(URL).setIsLearner(true).build()),
-        (task, store) -> change(task, ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(learnerIn(store)).build()));
+        task ->
+            change(
+                task,
+                ClusterGrpc.getMemberAddMethod(),
+                MemberAddRequest.newBuilder().addPeerURLs(URL).setIsLearner(true).build()),
+        (task, store) ->
+            change(
+                task,
+                ClusterGrpc.getMemberRemoveMethod(),
+                MemberRemoveRequest.newBuilder().setID(learnerIn(store)).build()));
   }
 
   private static long learnerIn(KvStore store) {
     var staying = store.plan().nodes(seat -> !seat.isLeaving());
-    return store.directory().stream().filter(entry -> entry.peerUrls().contains(URL) && staying.contains(entry.id()))
+    return store.directory().stream()
+        .filter(entry -> entry.peerUrls().contains(URL) && staying.contains(entry.id()))
         .mapToLong(NodeEntry::id)
         .findAny()
         .orElse(0);
@@ -104,7 +131,12 @@ public record Setting(
   }
 
   private static Promise<?> alarm(Task task, AlarmRequest.AlarmAction action) {
-    var request = AlarmRequest.newBuilder().setAction(action).setMemberID(ALARM.node()).setAlarmValue((int) ALARM.type()).build();
+    var request =
+        AlarmRequest.newBuilder()
+            .setAction(action)
+            .setMemberID(ALARM.node())
+            .setAlarmValue((int) ALARM.type())
+            .build();
     return AdminSessions.ofGroup(task).change(task, MaintenanceGrpc.getAlarmMethod(), request);
   }
 

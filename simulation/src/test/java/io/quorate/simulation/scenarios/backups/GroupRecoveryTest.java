@@ -1,12 +1,5 @@
 package io.quorate.simulation.scenarios.backups;
 
-import io.quorate.api.quorate.GroupsGrpc;
-import io.quorate.client.core.View;
-import io.quorate.client.core.AdminSessions;
-import io.quorate.simulation.faults.Fault;
-import io.quorate.simulation.workloads.clients.ClientNetwork;
-import io.quorate.simulation.workloads.clients.SimulatedClient;
-import io.quorate.simulation.world.GroupUpload;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_A;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_B;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
@@ -40,6 +33,7 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.EndRestoreRequest;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.GroupSettings;
+import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.api.quorate.RecoverGroupRequest;
@@ -47,17 +41,23 @@ import io.quorate.api.quorate.RecoverGroupResponse;
 import io.quorate.api.quorate.RestoreResponse;
 import io.quorate.api.quorate.ZoneNames;
 import io.quorate.base.Bytes;
+import io.quorate.client.core.AdminSessions;
+import io.quorate.client.core.View;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.SessionId;
+import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.trials.RecoveryTrial;
+import io.quorate.simulation.workloads.clients.ClientNetwork;
+import io.quorate.simulation.workloads.clients.SimulatedClient;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.AdminCalls;
 import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.GroupUpload;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.Target;
@@ -812,7 +812,8 @@ class GroupRecoveryTest {
     decide(prepare());
     lose(GROUP_A, 1);
 
-    var upload = new GroupUpload(scenario.cluster, "a", () -> running().getFirst(), GroupUpload.STEPS);
+    var upload =
+        new GroupUpload(scenario.cluster, "a", () -> running().getFirst(), GroupUpload.STEPS);
     upload.begin("raft");
     scenario.until("the restore ends", upload::isOver);
 
@@ -826,18 +827,22 @@ class GroupRecoveryTest {
     lose(GROUP_A, 1);
     scenario.world.run(3 * SECOND);
     var at = running().getFirst();
-    var client = new SimulatedClient(scenario.world, scenario.cluster.root, new Draw(1), List.of(at.host));
+    var client =
+        new SimulatedClient(scenario.world, scenario.cluster.root, new Draw(1), List.of(at.host));
     var task = client.core().begin(View.DEFAULT.within(SECOND));
     var request = of("a").build();
     // The request arrives only when the client has given up, and is followed by its cancellation.
-    client.network().tap(new ClientNetwork.Tap() {
-      @Override
-      public void onRequest(Object sent, Rpc.Metadata metadata) {
-        if (sent.equals(request)) {
-          client.network().silence(at.host, Fault.Way.IN, 2 * SECOND);
-        }
-      }
-    });
+    client
+        .network()
+        .tap(
+            new ClientNetwork.Tap() {
+              @Override
+              public void onRequest(Object sent, Rpc.Metadata metadata) {
+                if (sent.equals(request)) {
+                  client.network().silence(at.host, Fault.Way.IN, 2 * SECOND);
+                }
+              }
+            });
 
     var call = AdminSessions.ofCluster(task).change(task, GroupsGrpc.getRecoverMethod(), request);
     scenario.until("the call fails", call::hasEnded);

@@ -1,8 +1,9 @@
 package io.quorate.simulation.scenarios.client;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
-import static io.quorate.simulation.scenarios.fixtures.Scenario.MILLISECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.AlarmRequest;
 import io.quorate.api.AlarmType;
@@ -13,22 +14,17 @@ import io.quorate.api.AuthRoleRevokePermissionRequest;
 import io.quorate.api.ClusterGrpc;
 import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.MemberAddRequest;
-import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
-import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.SwitchGroupRequest;
-import io.quorate.api.quorate.DrainMemberRequest;
-import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.client.core.AdminSessions;
 import io.quorate.client.core.CallError.Effect;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
-import com.google.protobuf.ByteString;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.scenarios.fixtures.ClientScenario;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
@@ -38,16 +34,15 @@ import io.quorate.store.KvStore;
 import io.quorate.store.etcd.session.Sessions;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.Arguments;
-import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.MethodSource;
 
-
-/// With default settings, a change of users, roles, groups, members or alarms by the Java client takes
-/// effect once, and never after it has failed.
+/// With default settings, a change of users, roles, groups, members or alarms by the Java client
+/// takes effect once, and never after it has failed.
 class LateChangeTest extends ClientScenario {
   private static final View VIEW = View.DEFAULT;
   private static final long DELAY = 12 * SECOND;
@@ -55,9 +50,18 @@ class LateChangeTest extends ClientScenario {
   /// Leaves the client with an idle session and a connection, so that only its change is delayed.
   @BeforeEach
   void openSession() {
-    result(other.call(VIEW, task -> change(task, GroupsGrpc.getCreateMethod(), CreateGroupRequest.newBuilder().setName("a").build())));
+    result(
+        other.call(
+            VIEW,
+            task ->
+                change(
+                    task,
+                    GroupsGrpc.getCreateMethod(),
+                    CreateGroupRequest.newBuilder().setName("a").build())));
     result(addRole(client, VIEW, "guest"));
-    result(client.call(VIEW, task -> alarm(task, AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE)));
+    result(
+        client.call(
+            VIEW, task -> alarm(task, AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE)));
   }
 
   private static <Q, A> Promise<A> change(Task task, MethodDescriptor<Q, A> method, Q request) {
@@ -71,16 +75,24 @@ class LateChangeTest extends ClientScenario {
 
   private static Promise<Done> alarm(Task task, AlarmRequest.AlarmAction action, AlarmType type) {
     var request = AlarmRequest.newBuilder().setAction(action).setAlarm(type).build();
-    return AdminSessions.ofGroup(task).change(task, MaintenanceGrpc.getAlarmMethod(), request).map(_ -> Done.DONE);
+    return AdminSessions.ofGroup(task)
+        .change(task, MaintenanceGrpc.getAlarmMethod(), request)
+        .map(_ -> Done.DONE);
   }
 
   private static Promise<?> switchTo(Task task, String protocol) {
-    return change(task, GroupsGrpc.getSwitchMethod(), SwitchGroupRequest.newBuilder().setName("a").setProtocol(protocol).build());
+    return change(
+        task,
+        GroupsGrpc.getSwitchMethod(),
+        SwitchGroupRequest.newBuilder().setName("a").setProtocol(protocol).build());
   }
 
   private static Promise<?> setQuota(Task task, long bytes) {
     var settings = GroupSettings.newBuilder().setQuotaBytes(bytes);
-    return change(task, GroupsGrpc.getConfigureMethod(), ConfigureGroupRequest.newBuilder().setName("a").setSettings(settings).build());
+    return change(
+        task,
+        GroupsGrpc.getConfigureMethod(),
+        ConfigureGroupRequest.newBuilder().setName("a").setSettings(settings).build());
   }
 
   private static Setting permission() {
@@ -100,7 +112,9 @@ class LateChangeTest extends ClientScenario {
     return new Setting(
         "protocol",
         "default",
-        store -> store.plan().hasBegun() && store.plan().of(Scenario.FIRST_GROUP).target().protocol().equals("zab"),
+        store ->
+            store.plan().hasBegun()
+                && store.plan().of(Scenario.FIRST_GROUP).target().protocol().equals("zab"),
         task -> switchTo(task, "zab"),
         (task, _) -> switchTo(task, "raft"));
   }
@@ -115,7 +129,16 @@ class LateChangeTest extends ClientScenario {
   }
 
   static Stream<Arguments> changes() {
-    return Stream.of(Setting.role(), Setting.user(), Setting.group(false), Setting.group(true), Setting.member(), Setting.alarm("default"), permission(), protocol(), quota())
+    return Stream.of(
+            Setting.role(),
+            Setting.user(),
+            Setting.group(false),
+            Setting.group(true),
+            Setting.member(),
+            Setting.alarm("default"),
+            permission(),
+            protocol(),
+            quota())
         .flatMap(setting -> Stream.of(Arguments.of(setting, true), Arguments.of(setting, false)));
   }
 
@@ -164,7 +187,8 @@ class LateChangeTest extends ClientScenario {
     prepare(setting, on);
     client.network().silence(first, Fault.Way.IN, DELAY);
 
-    assertThat(failure(turn(client, VIEW.only(0).within(SECOND), setting, on)).effect()).isEqualTo(Effect.UNKNOWN);
+    assertThat(failure(turn(client, VIEW.only(0).within(SECOND), setting, on)).effect())
+        .isEqualTo(Effect.UNKNOWN);
     run(2 * DELAY);
 
     assertThat(setting.isOn().test(store())).isEqualTo(!on);
@@ -206,9 +230,11 @@ class LateChangeTest extends ClientScenario {
   @Test
   void repeatedAdditionNamesTheMemberOfItsFirstAttempt() {
     client.network().silence(first, Fault.Way.OUT, DELAY);
-    var request = MemberAddRequest.newBuilder().addPeerURLs("http://new:2380").setIsLearner(true).build();
+    var request =
+        MemberAddRequest.newBuilder().addPeerURLs("http://new:2380").setIsLearner(true).build();
 
-    var added = result(client.call(VIEW, task -> change(task, ClusterGrpc.getMemberAddMethod(), request)));
+    var added =
+        result(client.call(VIEW, task -> change(task, ClusterGrpc.getMemberAddMethod(), request)));
 
     assertThat(store().plan().seats()).hasSize(4).containsKey(added.getMember().getID());
   }
@@ -228,7 +254,10 @@ class LateChangeTest extends ClientScenario {
 
   @Test
   void manyChangesAtOnceSucceedAndLeaveNoLease() {
-    IntStream.range(0, 300).mapToObj(i -> addRole(client, VIEW, "role" + i)).toList().forEach(this::result);
+    IntStream.range(0, 300)
+        .mapToObj(i -> addRole(client, VIEW, "role" + i))
+        .toList()
+        .forEach(this::result);
 
     assertThat(store().policy().roles()).hasSize(301);
     assertThat(leases(VIEW)).isEmpty();

@@ -4,6 +4,7 @@ import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.AlarmRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.errors.Failure;
@@ -95,6 +96,19 @@ class FollowingTest extends AuthFixture {
     return client.get(MOVE + "Range", range("a", "z"), RangeResponse.parser()).getKvsList().stream()
         .map(kv -> kv.getKey().toStringUtf8() + kv.getModRevision())
         .toList();
+  }
+
+  @Test
+  void alarmsOfAFollowingGroupCanBeNumberedAndSettled() {
+    follow();
+    var session = anonymous.adminSession(OTHER);
+    var disarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE);
+
+    assertThat(client.numbered(session, 1).tries("etcdserverpb.Maintenance/Alarm", disarm))
+        .isEqualTo(ALLOWED);
+    assertThat(anonymous.settles(OTHER, session, 2)).isEqualTo(ALLOWED);
+    assertThat(client.numbered(session, 2).tries("etcdserverpb.Maintenance/Alarm", disarm))
+        .isEqualTo(errorOf(Failure.GIVEN_UP));
   }
 
   @Test

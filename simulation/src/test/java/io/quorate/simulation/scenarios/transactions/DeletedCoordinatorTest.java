@@ -1,7 +1,8 @@
 package io.quorate.simulation.scenarios.transactions;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.OpenAdminSessionRequest;
@@ -16,16 +17,24 @@ import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.TransactionId;
 import org.junit.jupiter.api.Test;
 
-
 /// The group `a`, which coordinates transactions, is deleted.
 class DeletedCoordinatorTest extends TransactionScenario {
   private SessionId openAdminSession() {
     var open = OpenAdminSessionRequest.newBuilder().setTtl(600).build();
-    return SessionId.parse(done(call(0, "quorate.v1.Sessions/OpenAdmin", Rpc.Metadata.NONE, open, OpenSessionResponse.parser())).getSession());
+    return SessionId.parse(
+        done(call(
+                0,
+                "quorate.v1.Sessions/OpenAdmin",
+                Rpc.Metadata.NONE,
+                open,
+                OpenSessionResponse.parser()))
+            .getSession());
   }
 
   private PendingCall<DeleteGroupResponse> deleteIn(SessionId admin, boolean isForced) {
-    var metadata = new Rpc.Metadata(false, null, admin == null ? null : new SessionId.Sequence(admin, 1, 0), null);
+    var metadata =
+        new Rpc.Metadata(
+            false, null, admin == null ? null : new SessionId.Sequence(admin, 1, 0), null);
     var request = DeleteGroupRequest.newBuilder().setName("a").setForce(isForced).build();
     return call(1, "quorate.v1.Groups/Delete", metadata, request, DeleteGroupResponse.parser());
   }
@@ -57,8 +66,15 @@ class DeletedCoordinatorTest extends TransactionScenario {
   @Test
   void transactionsResumeOnlyWhenTheDeletionCanNoLongerTakeEffect() {
     var admin = openAdminSession();
-    var deletion = new TransactionCommands.Deletion(new TransactionId(Node.DEFAULT_GROUP, admin.number(), 1), false);
-    propose(PAXOS, Command.of(TransactionCommands.SUSPEND_FOR_DELETION, TransactionCommands.Deletion.CODEC.encode(deletion)).encode());
+    var deletion =
+        new TransactionCommands.Deletion(
+            new TransactionId(Node.DEFAULT_GROUP, admin.number(), 1), false);
+    propose(
+        PAXOS,
+        Command.of(
+                TransactionCommands.SUSPEND_FOR_DELETION,
+                TransactionCommands.Deletion.CODEC.encode(deletion))
+            .encode());
     assertThat(commits()).isFalse();
 
     world.run(10 * SECOND);

@@ -1,11 +1,5 @@
 package io.quorate.simulation.scenarios.users;
 
-import io.quorate.store.etcd.session.Sessions;
-import io.quorate.api.quorate.OpenSessionRequest;
-import io.quorate.client.core.View;
-import io.quorate.simulation.scenarios.fixtures.ClientScenario;
-import io.quorate.simulation.workloads.clients.SimulatedClient;
-import io.quorate.simulation.world.Draw;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,14 +12,20 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.accounts.Prices;
+import io.quorate.client.core.View;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
+import io.quorate.simulation.scenarios.fixtures.ClientScenario;
 import io.quorate.simulation.workloads.ServedCall;
+import io.quorate.simulation.workloads.clients.SimulatedClient;
+import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.SimulatedStores;
+import io.quorate.store.etcd.session.Sessions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -138,7 +138,8 @@ class OverloadTest {
 
   /// Puts a key with a new Java client, and returns the failure; null if the put has succeeded.
   private Failure failureOfPut() {
-    var client = new SimulatedClient(scenario.world, scenario.cluster.caller, new Draw(1), List.of(host));
+    var client =
+        new SimulatedClient(scenario.world, scenario.cluster.caller, new Draw(1), List.of(host));
     var failures = new ArrayList<Failure>();
     var put = ClientScenario.put(client, View.DEFAULT.inGroup(FLOOD), "order", "paid");
     put.handle(_ -> failures.add(null), why -> failures.add(why.reason()));

@@ -102,6 +102,25 @@ class TenantTest extends AuthFixture {
         .getRolesList();
   }
 
+  @Test
+  void changeOfATenantTakesEffectOnceInASessionThatNoOtherTenantCanUse() {
+    var session = ann.adminSession("");
+
+    assertThat(addsUser(ann.numbered(session, 1), "app")).isEqualTo(ALLOWED);
+    assertThat(deletes(ann, "app")).isEqualTo(ALLOWED);
+    assertThat(addsUser(ann.numbered(session, 1).at(1), "app")).isEqualTo(ALLOWED);
+    assertThat(addsUser(bob.numbered(session, 2), "app")).isEqualTo(DENIED);
+    assertThat(bob.settles("", session, 2)).isEqualTo(DENIED);
+    assertThat(ann.settles("", session, 2)).isEqualTo(ALLOWED);
+    assertThat(addsUser(ann.numbered(session, 2), "app")).isEqualTo(errorOf(Failure.GIVEN_UP));
+
+    assertThat(usersOf(ann)).doesNotContain("app");
+    assertThat(addsUser(ann.numbered(ann.adminSession(DEFAULT), 1), "app"))
+        .contains("another group");
+    assertThat(addsUser(root.numbered(root.session(root.lease()), 1), "app"))
+        .isEqualTo(errorOf(Failure.NOT_AN_ADMIN_SESSION));
+  }
+
   private Client administrator(String name) {
     assertThat(List.of(addsUser(ann, name), grants(ann, name, "root"))).containsOnly(ALLOWED);
     return logIn(name);

@@ -446,6 +446,10 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     } else if (!isClosedFinally() && deletion() == null) {
       closeAs(new Closed(false, (int) successor, null));
     }
+    return doneIfDelivered();
+  }
+
+  private Outcome doneIfDelivered() {
     return context.doneUnless(decisions.isEmpty() ? null : Failure.TRANSACTIONS_LEFT);
   }
 
@@ -464,7 +468,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     } else if (!isClosedFinally()) {
       closeAs(new Closed(false, 0, asked.id()));
     }
-    return context.doneUnless(decisions.isEmpty() ? null : Failure.TRANSACTIONS_LEFT);
+    return doneIfDelivered();
   }
 
   void resumeAfter(TransactionId cancelled) {

@@ -30,6 +30,7 @@ import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.alarm.Alarms;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.keys.KeyCommands;
@@ -43,6 +44,7 @@ import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +112,53 @@ class SessionsTest {
       assertThat(copy.store.subject(Sessions.class).saltOf(salted)).hasValue(42);
       assertThat(copy.store.subject(Sessions.class).saltOf(session)).hasValue(0);
     }
+  }
+
+  private long openAdmin(long user, long limit) throws MalformedException {
+    var open = SessionCommands.OpenAdmin.CODEC.encode(new SessionCommands.OpenAdmin(42, 60, limit));
+    var authority = new Authority(1, user, false, List.of());
+    return id(apply(Command.of(SessionCommands.OPEN_ADMIN, open).by(authority).encode()));
+  }
+
+  @Test
+  void adminSessionSurvivesACrashAndTravelsWithImages() throws MalformedException {
+    long admin = openAdmin(0, 1);
+    store.flush();
+    store.crash("1");
+
+    for (var image : List.of(store.image(1_000), store.imageForReplica(1_000))) {
+      var copy = new StoreHarness();
+      copy.install(image, "2");
+      assertThat(copy.store.subject(Sessions.class).adminTtls())
+          .containsExactly(Map.entry(admin, 60L));
+      assertThat(copy.store.digest()).isEqualTo(other.store.digest());
+    }
+  }
+
+  @Test
+  void floodOfAdminSessionsEndsOnlyThoseOfItsUser() throws MalformedException {
+    long quiet = openAdmin(1, 4);
+    long newest = 0;
+    for (int i = 0; i < 20; i++) {
+      newest = openAdmin(2, 4);
+    }
+
+    assertThat(store.store.subject(Sessions.class).adminTtls())
+        .hasSize(4)
+        .containsKeys(quiet, newest);
+    assertThat(store.store.subject(Sessions.class).contains(session)).isTrue();
+  }
+
+  @Test
+  void adminSessionStoresOneAnswer() throws MalformedException {
+    session = openAdmin(0, 1);
+
+    put(1, 0, "a");
+    long bytes = store.store.subject(Sessions.class).answerBytes();
+    put(2, 0, "b");
+
+    assertThat(store.store.subject(Sessions.class).answerBytes()).isEqualTo(bytes);
+    assertThat(put(1, 0, "a")).isEqualTo(new Failed(Failure.ACKNOWLEDGED));
   }
 
   @Test
