@@ -68,7 +68,7 @@
     <junit.version>6.1.3</junit.version>
     <!-- The version that gRPC asks for. 4.2.21 limits pipelined HTTP requests, and changes some statuses of errors. -->
     <netty.version>4.2.17.Final</netty.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <nullaway.version>0.14.4</nullaway.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.37.1</protobuf.version>
@@ -76,6 +76,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <!-- The version that Netty asks for. -->
     <tcnative.version>2.0.81.Final</tcnative.version>
 
     <skipTests>false</skipTests>

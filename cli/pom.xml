@@ -205,7 +205,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.11.0</version>
+            <version>2.11.1</version>
             <executions>
               <execution>
                 <goals>

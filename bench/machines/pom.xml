@@ -48,6 +48,7 @@
       <version>3.5.1</version>
     </dependency>
     <dependency>
+      <!-- The version of the published figures. -->
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
       <version>3.3.0</version>

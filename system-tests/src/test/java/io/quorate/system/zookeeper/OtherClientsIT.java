@@ -73,7 +73,7 @@ class OtherClientsIT {
 
   @Test
   void kazooRunsItsRecipes() throws Exception {
-    var programs = Programs.fromPyPi("kazoo==2.11.0", "ruff==0.17.8");
+    var programs = Programs.fromPyPi("kazoo==2.11.0", "ruff==0.17.9");
     run("kazoo", programs.resolve("ruff").toString(), "check", "--no-cache");
     assertThat(run("kazoo", programs.resolve("python").toString(), "-B", "test_kazoo.py"))
         .contains("Ran 7 tests", "OK");
