@@ -91,6 +91,11 @@ public final class TreeData {
   }
 
   private static void more(ZooKeeper tree) throws Exception {
+    // Requests that do not wait for their answers put reads between the writes of one command.
+    for (int i = 0; i < 50; i++) {
+      tree.setData("/app/large", ("" + i).repeat(1_000).getBytes(UTF_8), -1, (_, _, _, _) -> {}, 0);
+      tree.exists("/app/large", false, (_, _, _, _) -> {}, 0);
+    }
     tree.multi(
         List.of(
             Op.create("/app/late", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT),

@@ -130,8 +130,10 @@ class ReleasedDataIT {
       recorded.launchAll();
       cluster.awaitReady(1);
       cluster.awaitReady(2);
-      recorded.awaitLevel(FeatureLevel.OLDEST_PEER, 1, 2); // n3 could return with 0.8.0
-      var replace = Cluster.quorate("member", "replace", "n3", "--endpoints=" + endpoints.get(0));
+      recorded.awaitLevel(FeatureLevel.OLDEST_PEER, 1, 2); // n3 could return with the last release
+      var replace =
+          Cluster.quorate(
+              "member", "replace", "n3", "--write-plainly", "--endpoints=" + endpoints.get(0));
       assertThat(Cluster.run(replace).success()).endsWith("replaced n3");
       cluster.awaitReady(3);
       recorded.awaitCurrentLevel(1, 2, 3);
@@ -456,6 +458,37 @@ class ReleasedDataIT {
     }
   }
 
+  /// The data were recorded after the nodes had been killed, during a restore of the tenant's
+  /// group.
+  @Test
+  void tenantKeepsItsUsersItsGapAndItsTransactions() throws Exception {
+    for (var archive : files("tenant-3-suspended.tar.gz")) {
+      try (var cluster = new RecordedCluster(archive, "tenant").withRootPassword(ROOT_PASSWORD)) {
+        var tenant = new RecordedTenant(cluster.file(""));
+        List.of(1, 2, 3).forEach(node -> cluster.processes().addFlag(node, tenant.tokenFlag()));
+        var endpoints = cluster.start();
+        tenant.checkTenant(endpoints);
+        tenant.checkSession(endpoints);
+        RecordedTenant.checkSuspendedTransactions(endpoints);
+      }
+    }
+  }
+
+  @Test
+  void backupWithATenantIsRestored() throws Exception {
+    for (var archive : files("tenant-backup.tar.gz")) {
+      try (var cluster = targetOf(archive)) {
+        var tenant = new RecordedTenant(unpack(archive, cluster));
+        // The file of a tenant records that its group has needed a login.
+        assertThat(cluster.restore(1, tenant.folder().resolve("shop.db")).err())
+            .contains("--accept open-access");
+        cluster.addFlag(1, tenant.tokenFlag());
+        restore(cluster, tenant.folder().resolve("backup"), "--bump-revision=0");
+        tenant.checkTenant(List.of(cluster.endpoint(1)));
+      }
+    }
+  }
+
   /// The data were recorded after the node, its command `move follow` and etcd had been killed.
   @Test
   void groupContinuesToFollowItsEtcdAndReplacesIt() throws Exception {
@@ -578,10 +611,7 @@ class ReleasedDataIT {
             "removed or changed since %s, each with its upgrade step in the changelog",
             Releases.last())
         .satisfiesExactly(
-            line -> assertThat(line).startsWith("spring.CacheProperties: components ["),
-            line -> assertThat(line).startsWith("spring.CacheProperties: new("),
-            line ->
-                assertThat(line)
-                    .isEqualTo("property quorate.writing-once: Boolean, default false"));
+            line -> assertThat(line).startsWith("spring.QuorateProperties: components ["),
+            line -> assertThat(line).startsWith("spring.QuorateProperties: new("));
   }
 }
