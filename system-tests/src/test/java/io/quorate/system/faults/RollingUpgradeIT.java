@@ -1,6 +1,7 @@
 package io.quorate.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.GroupOptions;
 import io.quorate.client.QuorateClient;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
 class RollingUpgradeIT {
   private static final String LARGE = "x".repeat(600_000);
+  private static final String PLAINLY = "--write-plainly";
   private static final Duration LOCAL_READS = Duration.ofMillis(400);
 
   static List<String> protocols() {
@@ -56,7 +58,7 @@ class RollingUpgradeIT {
         cluster.useBuild(node, release);
       }
       try (var client = cluster.startAll().connect()) {
-        createGroups(client, protocol);
+        createGroups(client.writingPlainly(), protocol);
         try (var load = new CheckedLoad(cluster, "orders", 2, Duration.ofMillis(20), 4);
             var held = client.inGroup("files").lock("job").acquire();
             var sums = client.replicate("sums", ByteCounter.type(1));
@@ -71,20 +73,23 @@ class RollingUpgradeIT {
           nodes.upgrade(1);
           nodes.upgrade(2);
           assertThat(cluster.awaitSuccess("status")).contains(Releases.last(), Version.QUORATE);
+          checkChangesAreRefused(client);
           for (var drained : List.of("n1", "n4")) {
-            cluster.command("member", "drain", drained).success();
+            cluster.command("member", "drain", drained, PLAINLY).success();
             load.awaitProgress();
-            cluster.command("member", "drain", drained, "--undo").success();
+            cluster.command("member", "drain", drained, "--undo", PLAINLY).success();
           }
           var other = protocol.equals("raft") ? "zab" : "raft";
-          assertThat(client.groups().switchProtocol("files", other).changed()).isTrue();
-          restoreCopy(cluster, client, folder);
+          assertThat(client.writingPlainly().groups().switchProtocol("files", other).changed())
+              .isTrue();
+          restoreCopy(cluster, client, folder, PLAINLY);
           nodes.rollBack(1, release);
           for (int node : List.of(3, 4, 1)) {
             nodes.upgrade(node);
           }
 
           held.guarded().put("owner", "first");
+          Awaitility.await().ignoreExceptions().untilAsserted(() -> client.auth().addRole("late"));
           restoreCopy(cluster, client, folder);
           assertThat(client.inGroup("files").get("large").orElseThrow().value()).hasToString(LARGE);
           try (var late = client.replicate("sums", ByteCounter.type(1))) {
@@ -102,12 +107,28 @@ class RollingUpgradeIT {
     assertThat(RunningBackup.json("list", archive).getAsJsonArray("gaps")).isEmpty();
   }
 
+  /// A change that takes effect once needs all nodes, whether a new node gets it (n1) or an old
+  /// one.
+  private static void checkChangesAreRefused(QuorateClient client) {
+    for (int endpoint : List.of(0, 2)) {
+      var auth = client.only(endpoint).within(Duration.ofSeconds(2)).auth();
+      Awaitility.await()
+          .pollInSameThread()
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> auth.addRole("early"))
+                  .hasMessageContaining("finish the upgrade"));
+    }
+    assertThat(client.auth().roles()).doesNotContain("early");
+  }
+
   /// Restores a group, and checks that its revision jumps ahead.
-  private static void restoreCopy(Cluster cluster, QuorateClient client, Path folder)
-      throws Exception {
+  private static void restoreCopy(
+      Cluster cluster, QuorateClient client, Path folder, String... options) throws Exception {
     var file = folder.resolve("config.db").toString();
     cluster.command("snapshot", "save", file, "--group=config").success();
-    cluster.command("group", "restore", "copy", file, "--replace").success();
+    var restore = cluster.commandLine("group", "restore", "copy", file, "--replace");
+    restore.addAll(List.of(options));
+    Cluster.run(restore).success();
     assertThat(client.inGroup("copy").put("token", "").revision())
         .isGreaterThan(1_000_000_000_000L);
   }
