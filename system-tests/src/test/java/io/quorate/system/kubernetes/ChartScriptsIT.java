@@ -277,7 +277,8 @@ class ChartScriptsIT {
     Files.delete(data);
     assertThat(run("exit 1", "restore.sh", "typo", "claim/typo").exit()).isOne();
     assertThat(run("", "start.sh").err()).contains("does not begin an empty cluster");
-    run("mkdir \"$5\"", "restore.sh", "backup", "claim/backup").success();
+    // The exit code 3 says that a group was left out.
+    run("mkdir \"$5\"; exit 3", "restore.sh", "backup", "claim/backup").success();
     variables.put("RESTORES", "true");
     run("", "start.sh").success();
     assertThat(run("exit 1", "restore.sh", "backup", "claim/backup").success()).contains("before");
