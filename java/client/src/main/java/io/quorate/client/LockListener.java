@@ -13,6 +13,6 @@ public interface LockListener {
   default void onLost() {}
 
   /// Called when the JVM is shutting down. The shutdown waits until this method has returned. The
-  /// lock is held until it is released or the process has ended.
+  /// lock stays held meanwhile. If the program does not release it, it expires with its lease.
   default void onExit() {}
 }

@@ -444,6 +444,9 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   /// Closes the client. It first tells the holders of locks that their locks are lost, and waits up
   /// to ten seconds for their listeners. Then it releases the locks and closes the connections,
   /// also for the clients that share them.
+  ///
+  /// The JVM's exit does not close the client. Locks that are still held then expire with their
+  /// leases, because their jobs may still run.
   @Override
   public void close() {
     if (!isBorrowed) {

@@ -72,8 +72,7 @@ final class Shell {
   private final GrpcTransport transport;
   private final InProcessTransport inProcess;
   private final ClientCore core;
-  private final ReleaserLink releaser;
-  private final Thread hook = new Thread(this::exit, ContainerExit.HOOK);
+  private final Thread hook = new Thread(this::exit, "quorate-client-exit");
   private final Set<Dependent> dependents = ConcurrentHashMap.newKeySet();
   private final ThreadHolds threadHolds = new ThreadHolds();
 
@@ -100,12 +99,10 @@ final class Shell {
     this.transport = new GrpcTransport(loop, threads, tls, sharesStreams);
     this.inProcess = new InProcessTransport(loop, ports, transport);
     this.core = new ClientCore(loop, inProcess, addresses);
-    this.releaser = new ReleaserLink(core, tls == null ? null : tls.settings(), threads);
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException e) {
       // no hook can be added, because the JVM is already shutting down
-      post(() -> core.finishExit(releaser::add));
     }
   }
 
@@ -124,10 +121,7 @@ final class Shell {
   }
 
   void useCredentials(String user, String password) {
-    post(() -> {
-      core.useCredentials(user, password);
-      releaser.useCredentials(user, password);
-    });
+    post(() -> core.useCredentials(user, password));
   }
 
   void useTokens(Supplier<String> supplier) {
@@ -140,10 +134,7 @@ final class Shell {
     threads.execute(() -> {
       try {
         var token = Tokens.checked(supplier.get());
-        post(() -> {
-          releaser.useCredentials("", token);
-          result.complete(token);
-        });
+        post(() -> result.complete(token));
       } catch (Exception | Error e) {
         var why =
             Status.UNAUTHENTICATED.withDescription(
@@ -317,20 +308,13 @@ final class Shell {
     });
   }
 
+  /// Runs during the JVM's shutdown. Locks that are still held are left to expire: the JVM runs its
+  /// shutdown hooks in no fixed order, so their jobs may run until the process has ended.
   private void exit() {
     var prepared = start(View.DEFAULT, task -> core.prepareExit());
     tellDependents(Dependent::onExit).join();
     prepared.awaitEnd();
-    start(View.DEFAULT, task -> core.finishExit(releaser::add)).awaitEnd();
-    releaser.awaitSent();
-    if (ContainerExit.awaitLastJob(this::hasLocks)) {
-      close();
-    }
-  }
-
-  private boolean hasLocks() {
-    var asked = start(View.DEFAULT, task -> Promise.of(!core.leasesWithKeys().isEmpty()));
-    return asked.result.exceptionally(isClosed -> false).join();
+    start(View.DEFAULT, task -> core.finishExit()).awaitEnd();
   }
 
   private CompletableFuture<Void> tellDependents(
@@ -366,7 +350,6 @@ final class Shell {
         .completeOnTimeout(Done.DONE, HOLDER_PATIENCE_SECONDS, TimeUnit.SECONDS)
         .join();
     start(View.DEFAULT, task -> core.close()).awaitEnd();
-    releaser.dismiss();
     inProcess.close();
     transport.close();
     loop.stop();

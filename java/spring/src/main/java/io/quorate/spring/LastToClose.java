@@ -34,8 +34,8 @@ final class LastToClose implements BeanFactoryPostProcessor, DisposableBean {
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {}
 
   /// Runs the registered actions, unless the JVM is exiting. In that case, a job that Spring does
-  /// not wait for may run until the last moment, so the client stays open, and its locks end with
-  /// the process.
+  /// not wait for may run until the last moment, so the client stays open, and the locks that are
+  /// still held expire.
   @Override
   public void destroy() {
     if (!isJvmExiting()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -120,7 +121,7 @@ class ShutdownTest extends Applications {
   }
 
   @Test
-  void locksEndWithTheProcessAfterSigterm() throws Exception {
+  void locksThatAreHeldAtTheExitAreLeftToExpire() throws Exception {
     var process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -140,7 +141,9 @@ class ShutdownTest extends Applications {
       process.destroy();
       assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       assertThat(state("exit")).isEqualTo("done, leader: true");
-      soon().until(() -> other.locks().isEmpty() && other.election("exit").leader().isEmpty());
+      assertThat(other.lock("endless").tryAcquire(Duration.ZERO)).isEmpty();
+      assertThat(other.election("exit").leader()).isPresent();
+      other.leases().list().forEach(other.leases()::revoke); // the tests share the cluster
     } finally {
       process.destroyForcibly();
     }

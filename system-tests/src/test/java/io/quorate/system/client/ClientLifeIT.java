@@ -2,7 +2,6 @@ package io.quorate.system.client;
 
 import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.Event;
@@ -13,18 +12,15 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -132,171 +128,51 @@ class ClientLifeIT {
                   "shop_store_1:" + cluster.clientPort(1)));
 
       assertThat(ran.out().lines()).as(ran.err()).containsExactly("elected", "job done");
-      assertThat(client.lock("job").tryAcquire(PATIENCE)).isPresent();
-      assertThat(client.election("scheduler").leader()).isEmpty();
+      assertThat(client.lock("job").tryAcquire(Duration.ZERO)).isEmpty();
     }
   }
 
-  /// The JVM is the first process of its namespace, so no other one outlives it.
   @ParameterizedTest
   @CsvSource({
-    "returns, true",
-    "exits, true",
     "closes, true",
     "unlocks, true",
-    "hook, true",
-    "idle pool, true",
-    "busy pool, false",
-    "daemon, false",
-    "virtual, false",
-    "interrupted, false"
+    "closes in a hook, true",
+    "unlocks in a hook, true",
+    "returns, false",
+    "exits, false"
   })
-  void containerPassesItsLockOnUnlessAJobMayStillRun(String end, boolean passesOn)
-      throws Exception {
-    var unshare = List.of("unshare", "--map-root-user", "--pid", "--fork");
-    assumeTrue(Cluster.run(List.of("sh", "-c", String.join(" ", unshare) + " true")).exit() == 0);
-    try (var cluster = EmbeddedCluster.start();
-        var client = cluster.connect()) {
-      var command = new ArrayList<>(unshare);
-      command.addAll(
-          List.of(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-XX:TieredStopAtLevel=1",
-              "-cp",
-              System.getProperty("java.class.path"),
-              Contained.class.getName(),
-              cluster.addresses().getFirst(),
-              end));
-      Cluster.run(command).success();
-      assertThat(client.lock("job").tryAcquire(Duration.ZERO).isPresent()).isEqualTo(passesOn);
-      assertThat(client.get("done").isPresent()).isEqualTo(end.equals("hook"));
-    }
-  }
-
-  /// Takes a lock, and ends in one of several ways.
-  static final class Contained {
-    private Contained() {}
-
-    public static void main(String[] arguments) throws InterruptedException {
-      var client = QuorateClient.connect(arguments[0]);
-      var held = client.lock("job", LONG_LEASE, NOBODY).acquire();
-      Runnable endless = () -> LockSupport.parkNanos(LONG_LEASE.toNanos());
-      Runnable lastStep =
-          () -> {
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(3));
-            held.guarded().put("done", "");
-          };
-      switch (arguments[1]) {
-        case "exits" -> System.exit(0);
-        case "closes" -> client.close();
-        case "unlocks" -> held.close();
-        case "hook" -> Runtime.getRuntime().addShutdownHook(new Thread(lastStep));
-        case "idle pool", "busy pool" -> {
-          var isRunning = new CountDownLatch(1);
-          Runnable job = arguments[1].equals("busy pool") ? endless : () -> {};
-          Executors.newSingleThreadExecutor()
-              .execute(() -> {
-                isRunning.countDown();
-                job.run();
-              });
-          isRunning.await();
-          System.exit(0);
-        }
-        case "daemon" -> Thread.ofPlatform().daemon().start(endless);
-        case "virtual" -> Thread.ofVirtual().start(endless);
-        case "interrupted" -> {
-          new Thread(() -> System.exit(0)).start();
-          endless.run();
-        }
-        default -> {}
-      }
-    }
-  }
-
-  /// The process that releases the locks needs the program's login, group and certificates.
-  @Test
-  void locksOfAUserEndWithItsProgram(@TempDir Path directory) throws Exception {
-    quorate(List.of("certs", "--dir", directory.toString(), "--node", "n1=127.0.0.1"));
-    var ca = directory.resolve("ca.crt");
-    try (var cluster =
-            EmbeddedCluster.builder()
-                .tls(ca, directory.resolve("n1.crt"), directory.resolve("n1.key"))
-                .rootPassword("secret")
-                .start();
-        var client = cluster.connect()) {
-      client.groups().create("jobs");
-      var ran =
-          Cluster.run(
-              List.of(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-XX:TieredStopAtLevel=1",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  LoggedIn.class.getName(),
-                  cluster.addresses().getFirst(),
-                  directory.toString()));
-
-      assertThat(ran.exit()).as(ran.err()).isZero();
-      assertThat(client.inGroup("jobs").lock("job").tryAcquire(PATIENCE)).isPresent();
-    }
-  }
-
-  /// The client's jar can be reached only through a URL scheme that the program defines, as in an
-  /// executable jar of Spring Boot.
-  @Test
-  void locksEndWithAProgramThatNestsTheClient(@TempDir Path directory) throws Exception {
-    var source =
-        """
-        import java.lang.reflect.Proxy;
-
-        void main(String[] arguments) throws Exception {
-          var nested = new URLStreamHandler() {
-            protected URLConnection openConnection(URL url) throws IOException {
-              return Path.of(arguments[0]).toUri().toURL().openConnection();
-            }
-          };
-          URL.setURLStreamHandlerFactory(scheme -> scheme.equals("nested") ? nested : null);
-          var loader = new URLClassLoader(new URL[] {URI.create("jar:nested:/client!/").toURL()});
-          Thread.currentThread().setContextClassLoader(loader);
-          var type = loader.loadClass("io.quorate.client.QuorateClient");
-          var events = loader.loadClass("io.quorate.client.LockListener");
-          var client =
-              type.getMethod("connect", String[].class).invoke(null, (Object) arguments[1].split(","));
-          var listener = Proxy.newProxyInstance(loader, new Class<?>[] {events}, (_, _, _) -> null);
-          var lock =
-              type.getMethod("lock", String.class, Duration.class, events)
-                  .invoke(client, "job", Duration.ofHours(1), listener);
-          lock.getClass().getMethod("acquire").invoke(lock);
-        }
-        """;
+  void lockPassesOnAtOnceOnlyIfItsProgramReleasesIt(String end, boolean passesOn) throws Exception {
     try (var cluster = EmbeddedCluster.start();
         var client = cluster.connect()) {
       Cluster.run(
               List.of(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                   "-XX:TieredStopAtLevel=1",
-                  Files.writeString(directory.resolve("Job.java"), source).toString(),
-                  Built.CLIENT_JAR.toString(),
-                  cluster.addresses().getFirst()))
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  Ending.class.getName(),
+                  cluster.addresses().getFirst(),
+                  end))
           .success();
-      assertThat(client.lock("job").tryAcquire(PATIENCE)).isPresent();
+      assertThat(client.lock("job").tryAcquire(Duration.ZERO).isPresent()).isEqualTo(passesOn);
     }
   }
 
-  /// Takes a lock, and ends.
-  static final class LoggedIn {
-    private LoggedIn() {}
+  /// Takes a lock, and ends in one of several ways.
+  static final class Ending {
+    private Ending() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-      QuorateClient.builder()
-          .endpoints(arguments[0])
-          .caCertificate(Path.of(arguments[1], "ca.crt"))
-          .clientCertificate(Path.of(arguments[1], "n1.crt"), Path.of(arguments[1], "n1.key"))
-          .user("root", "secret")
-          .group("jobs")
-          .build()
-          .lock("job", LONG_LEASE, NOBODY)
-          .acquire();
+      var client = QuorateClient.connect(arguments[0]);
+      var held = client.lock("job", LONG_LEASE, NOBODY).acquire();
+      switch (arguments[1]) {
+        case "exits" -> System.exit(0);
+        case "closes" -> client.close();
+        case "unlocks" -> held.close();
+        case "closes in a hook" -> Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+        case "unlocks in a hook" -> Runtime.getRuntime().addShutdownHook(new Thread(held::close));
+        default -> {}
+      }
     }
   }
 

@@ -29,10 +29,6 @@ public final class ClientCore {
   /// The longest wait for the cluster when the client or its program ends.
   public static final long FAREWELL = 3 * Loop.SECOND;
 
-  /// How long the client waits for locks to be released when the program exits. Many programs
-  /// release them right at the start of their shutdown.
-  private static final long RELEASE_WAIT = 200 * Loop.MILLISECOND;
-
   private final Loop loop;
   private final Endpoints endpoints;
   private final NearestEndpoint nearest;
@@ -54,7 +50,6 @@ public final class ClientCore {
   private final ClusterIdentity cluster = new ClusterIdentity();
 
   private Promise<Done> firstList = Promise.done();
-  private Consumer<TrustedLease> onLeftOver = lease -> {};
 
   /// Creates the core of a client. It connects to a node only on first use.
   public ClientCore(Loop loop, Transport transport, List<String> addresses) {
@@ -182,10 +177,6 @@ public final class ClientCore {
     leases.add(lease);
   }
 
-  void onKeyAdded(TrustedLease lease) {
-    onLeftOver.accept(lease);
-  }
-
   void remove(TrustedLease lease) {
     leases.remove(lease);
   }
@@ -195,20 +186,11 @@ public final class ClientCore {
     return farewell(TrustedLease::prepareExit);
   }
 
-  /// Performs the last step of the program's exit. It revokes the unused leases, and reports to the
-  /// listener each lease that has keys or gets some later. Those leases must stay until the process
-  /// has ended, because a job that holds a lock may run until then.
-  public Promise<Done> finishExit(Consumer<TrustedLease> listener) {
-    return (leasesWithKeys().isEmpty() ? Promise.done() : begin(View.DEFAULT).sleep(RELEASE_WAIT))
-        .then(done -> {
-          onLeftOver = listener;
-          leasesWithKeys().forEach(listener);
-          return farewell(TrustedLease::discardIfUnused);
-        });
-  }
-
-  public List<TrustedLease> leasesWithKeys() {
-    return leases.stream().filter(each -> !each.keys().isEmpty()).toList();
+  /// Performs the last step of the program's exit, which revokes the unused leases. The other
+  /// leases are left to expire, because a job that holds a lock may run until the process has
+  /// ended.
+  public Promise<Done> finishExit() {
+    return farewell(TrustedLease::discardIfUnused);
   }
 
   private Promise<Done> farewell(Function<TrustedLease, Promise<Done>> step) {

@@ -227,13 +227,9 @@ public final class TrustedLease {
 
   Promise<Done> revoke(Task task) {
     end();
-    return revoke(task.with(life.view()), id);
-  }
-
-  /// Revokes the lease with the given ID in the task's group. The returned promise never fails.
-  public static Promise<Done> revoke(Task task, long id) {
     var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-    return task.call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseRevokeMethod(), request)
+    return task.with(life.view())
+        .call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseRevokeMethod(), request)
         .start()
         .ended();
   }
@@ -247,18 +243,9 @@ public final class TrustedLease {
     return users.isEmpty() ? discard() : Promise.done();
   }
 
-  public String group() {
-    return life.view().group();
-  }
-
   /// Returns the keys that the users of this lease have attached to it.
   public Set<ByteString> keys() {
     return keys;
-  }
-
-  public void addKey(ByteString key) {
-    keys.add(key);
-    core.onKeyAdded(this);
   }
 
   /// Returns an unused number for the name of the next key on this lease.

@@ -253,13 +253,11 @@ class ClientLockTest extends ClientScenario {
 
   @Test
   void lockOfAnExitingProgramOutlastsItsConnection() {
-    var hold = hold(client);
+    hold(client);
     register();
-    var leftOver = new ArrayList<TrustedLease>();
     result(client.core().prepareExit());
-    result(client.core().finishExit(leftOver::add));
+    result(client.core().finishExit());
     assertThat(get(other, View.DEFAULT, "service").getCount()).isZero();
-    assertThat(leftOver).containsExactly(hold.lease());
 
     client.network().reset();
     run(20 * SECOND);
@@ -270,19 +268,6 @@ class ClientLockTest extends ClientScenario {
     assertThat(isFree()).isFalse();
     run(5 * SECOND);
     assertThat(isFree()).isTrue();
-  }
-
-  @Test
-  void exitReportsOnlyLeasesWithKeys() {
-    var early = hold(client);
-    var leftOver = new ArrayList<TrustedLease>();
-    var exit = client.core().finishExit(leftOver::add);
-    result(early.release());
-    result(exit);
-    assertThat(leftOver).isEmpty();
-
-    var late = hold(client);
-    assertThat(leftOver).containsExactly(late.lease());
   }
 
   @Test

@@ -46,7 +46,7 @@ final class OwnedKey implements TrustedLease.User {
     this.key = key;
     this.number = number;
     lease.enter(this);
-    lease.addKey(key);
+    lease.keys().add(key);
   }
 
   /// Chooses an unused key, and does not create it yet.
