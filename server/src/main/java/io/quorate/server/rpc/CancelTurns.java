@@ -92,7 +92,7 @@ final class CancelTurns extends ChannelInboundHandlerAdapter {
     void cancel(Http2Stream stream) {
       // The stream is marked as reset, so that Netty does not try to send a reset.
       stream.resetSent();
-      // The error code is `STREAM_CLOSED`, because gRPC logs a warning for every other code.
+      // gRPC has no other way to cancel a single call. `TransportLog` omits its warning.
       var why = Http2Exception.streamError(stream.id(), Http2Error.STREAM_CLOSED, "disconnected");
       grpc.onError(context, false, why);
       stream.close();

@@ -68,6 +68,7 @@ public final class ClientPort {
   public record Limits(int maxRequestBytes, long maxStreams, ServerConfig.Keepalive keepalive) {}
 
   public ClientPort(List<SocketAddress> addresses, Limits limits, Parts parts) {
+    TransportLog.omitFailuresOfClients();
     loops = parts.loop;
     int maxMessageBytes = limits.maxRequestBytes + EtcdServices.MESSAGE_OVERHEAD;
     firstBytes = new FirstBytes(parts.http, () -> turnsAway.getAsBoolean(), maxMessageBytes);

@@ -21,6 +21,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
+import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -28,6 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -99,12 +103,16 @@ class CancelTurnsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 16})
-  void callsOfClosedConnectionsAreCancelledInTurnsAndFreeTheirMemory(int connections)
+  void callsOfClosedConnectionsAreCancelledInTurnsWithoutLeakOrWarning(int connections)
       throws Exception {
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
     var port = portAt(at);
     port.start();
     var channels = new ArrayList<ManagedChannel>();
+    var logged = new ByteArrayOutputStream();
+    var handler = new StreamHandler(logged, new SimpleFormatter());
+    var log = Logger.getLogger("io.grpc.netty");
+    log.addHandler(handler);
     try {
       for (int i = 0; i < connections; i++) {
         channels.add(
@@ -123,7 +131,10 @@ class CancelTurnsTest {
       assertThat(cancelled.await(PATIENCE_SECONDS, SECONDS)).isTrue();
       assertThat(node.submit(() -> mostInAnIteration).get()).isBetween(1, CancelTurns.TURN_CALLS);
       assertThat(node.submit(accounts::bytes).get()).isZero();
+      handler.flush();
+      assertThat(logged.size()).as("bytes in gRPC's log").isZero();
     } finally {
+      log.removeHandler(handler);
       channels.forEach(ManagedChannel::shutdownNow);
       port.stop();
       loops.end();
