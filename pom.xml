@@ -103,6 +103,10 @@
     <!-- Ends a test that hangs, unless it has a @Timeout of its own. -->
     <test.timeout>10m</test.timeout>
     <test.process-seconds>3600</test.process-seconds>
+    <!-- Whether each test class is listed, with the stack traces of its failures. Their messages are always shown. -->
+    <test.lists>false</test.lists>
+    <!-- Whether the output of tests goes to target/surefire-reports and failsafe-reports instead of the terminal. -->
+    <test.redirects>true</test.redirects>
     <!-- Most tests end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- JUnit's tag expressions for the unit tests and the system tests that run. Surefire reads `groups`. -->
@@ -275,6 +279,8 @@
             <forkCount>${test.forks}</forkCount>
             <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
+            <printSummary>${test.lists}</printSummary>
+            <redirectTestOutputToFile>${test.redirects}</redirectTestOutputToFile>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
@@ -290,6 +296,8 @@
           <configuration>
             <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <printSummary>${test.lists}</printSummary>
+            <redirectTestOutputToFile>${test.redirects}</redirectTestOutputToFile>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
@@ -658,6 +666,8 @@
         <!-- Options can make such a test run for any time. -->
         <test.timeout>1000d</test.timeout>
         <test.process-seconds>0</test.process-seconds>
+        <test.lists>true</test.lists>
+        <test.redirects>false</test.redirects>
         <test.jit></test.jit>
       </properties>
     </profile>
@@ -675,6 +685,8 @@
         <!-- Options can make such a test run for any time. -->
         <test.timeout>1000d</test.timeout>
         <test.process-seconds>0</test.process-seconds>
+        <test.lists>true</test.lists>
+        <test.redirects>false</test.redirects>
       </properties>
     </profile>
     <profile>

@@ -3,7 +3,6 @@ package io.quorate.server.rpc;
 import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -162,7 +161,6 @@ class GrpcProtocolTest {
   /// gRPC writes to the socket in a task of its own, so each task of a stream costs a system call.
   @Test
   void bufferedRequestsShareTheirTasks() throws Exception {
-    assumeTrue(!hasClientLoops, "a client loop passes the requests on one by one");
     var stream = new Call(KEEP_ALIVE, new int[640]);
     stream.call.halfClose();
     var reader = lateReader.get(PATIENCE_SECONDS, SECONDS);
@@ -171,7 +169,9 @@ class GrpcProtocolTest {
     loops.node().execute(this::noteOtherTasks);
     assertThat(stream.end.get(PATIENCE_SECONDS, SECONDS).getCode()).isEqualTo(Status.Code.OK);
     assertThat(lateEvents).filteredOn("request of 0"::equals).hasSize(640);
-    assertThat(lateEvents).filteredOn("other task"::equals).hasSizeBetween(5, 20);
+    if (!hasClientLoops) { // a client loop passes the requests on one by one
+      assertThat(lateEvents).filteredOn("other task"::equals).hasSizeBetween(5, 20);
+    }
   }
 
   private void noteOtherTasks() {
