@@ -38,7 +38,7 @@
 {{- fail "a port in zookeeper has tls: true, which needs tls.serverSecret" }}
 {{- end }}
 {{- if and (not .group) (or .user (not .tls) (not $.Values.tls.clientSecret)) }}
-{{- fail "a port in zookeeper without a group serves the home of each certificate's user: it needs tls: true and tls.clientSecret, and takes no user" }}
+{{- fail "a port in zookeeper without a group serves the tenant of each certificate's user: it needs tls: true and tls.clientSecret, and takes no user" }}
 {{- end }}
 {{- $ports = append $ports (int .port) }}
 {{- end }}

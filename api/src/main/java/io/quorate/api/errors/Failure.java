@@ -303,7 +303,7 @@ public enum Failure {
   HOME_CHANGED(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,
-      "quorate: the user's home group has changed during the call: try again"),
+      "quorate: the user's tenant has changed during the call: try again"),
   TOO_MANY_REQUESTS(Code.RESOURCE_EXHAUSTED, REFUSED_FOR_NOW, "etcdserver: too many requests"),
   RESPONSE_TOO_LARGE(
       Code.RESOURCE_EXHAUSTED,

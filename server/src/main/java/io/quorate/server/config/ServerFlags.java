@@ -74,7 +74,7 @@ final class ServerFlags {
       flag("listen-zookeeper-urls", URLS.parsedBy(ZooKeeperConfig::urls))
           .help(
               "listen URLs for ZooKeeper's clients, each with its group, as in"
-                  + " tcp://0.0.0.0:2181/solr; tls://0.0.0.0:2281 serves the home of each"
+                  + " tcp://0.0.0.0:2181/solr; tls://0.0.0.0:2281 serves the tenant of each"
                   + " certificate's user");
   static final Flag<List<Endpoint>> LISTEN_PEER_URLS =
       flag("listen-peer-urls", LISTEN_URLS)

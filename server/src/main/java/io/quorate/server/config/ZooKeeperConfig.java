@@ -61,7 +61,7 @@ public record ZooKeeperConfig(
     if (flags.get(ServerFlags.LISTEN_ZOOKEEPER_URLS).stream().anyMatch(Url::isShared)
         && !flags.get(ServerFlags.CLIENT_CERT_AUTH)) {
       throw new UsageException(
-          "--listen-zookeeper-urls: a URL without a group serves the home of each certificate's"
+          "--listen-zookeeper-urls: a URL without a group serves the tenant of each certificate's"
               + " user: set --client-cert-auth, or name a group, as in "
               + EXAMPLE);
     }

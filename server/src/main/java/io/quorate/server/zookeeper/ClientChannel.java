@@ -241,7 +241,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   /// etcd's clients.
   private String adviceFor(@Nullable Failure reason, String text) {
     if (url.isShared() && (reason == Failure.PERMISSION_DENIED || reason == Failure.NOT_A_TREE)) {
-      return "the user of the certificate \"%s\" needs a home that is a tree or was never written, with readwrite on all its keys"
+      return "the user of the certificate \"%s\" needs a tenant whose group is a tree or was never written, with readwrite on all its keys"
           .formatted(String.valueOf(subject()).replaceAll("\\p{Cntrl}", "?"));
     }
     return switch (reason) {

@@ -100,7 +100,7 @@ public final class FourLetterWords {
       return registry.ofDefault().store().policy().isEnabled()
           ? Optional.empty()
           : Optional.of(
-              "its URL names no group, and no user has a home while authentication is off");
+              "its URL names no group, and there are no tenants while authentication is off");
     }
     var number = registry.numberOf(url.group());
     var here = registry.named(url.group());

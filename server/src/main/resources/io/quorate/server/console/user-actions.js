@@ -59,7 +59,7 @@ export function changePassword(name) {
 export function deleteUser(name, home) {
   confirm({
     title: `Delete the user ${visibleName(name)}`,
-    effect: `All logins and watches of this user end.${home ? ` Its home, the group ${home}, stays with its keys.` : ''}`,
+    effect: `All logins and watches of this user end.${home ? ` The group ${home}, which it owns, stays with its keys.` : ''}`,
     verb: 'Delete user',
     command: () => command(['user', 'delete'], [name]),
     run: () => change('user/delete', { name }),

@@ -76,7 +76,7 @@ class OwnerConsoleIT {
     assertThat(browser.count("#users [aria-label='Grant role… to ann']")).isZero();
     page.looksRight("owners");
     browser.click("#users button", "Delete… bob");
-    browser.awaitText("dialog", "Its home, the group blog");
+    browser.awaitText("dialog", "The group blog, which it owns");
     browser.eval("history.back()");
     browser.awaitTrue("!document.querySelector('dialog')");
   }

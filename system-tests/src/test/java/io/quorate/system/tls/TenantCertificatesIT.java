@@ -196,7 +196,7 @@ class TenantCertificatesIT {
         assertThatThrownBy(() -> client.exists("/", false))
             .isInstanceOf(ConnectionLossException.class);
       }
-      cluster.awaitLog(1, "the user of the certificate \"CN=%s\" needs a home".formatted(user));
+      cluster.awaitLog(1, "the user of the certificate \"CN=%s\" needs a tenant".formatted(user));
     }
   }
 

@@ -40,8 +40,8 @@ public final class GroupSettingOptions {
       names = "--owner",
       paramLabel = "USER",
       description =
-          "The tenant: a user without roles, who then administers this group as a separate etcd."
-              + " \"\" for none.")
+          "Makes the group a tenant. Its owner, a user without roles, administers it as a separate"
+              + " etcd. \"\" for none.")
   @Nullable String owner;
 
   @Option(

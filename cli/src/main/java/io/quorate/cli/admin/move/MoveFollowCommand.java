@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
           + " changes nothing in etcd.",
       "The copy has the same revisions, versions and leases. It goes into the group default of a"
           + " new cluster, together with the users and roles. With --group, it goes into a new"
-          + " group, which is created if necessary. A group with an owner gets the users and roles"
+          + " group, which is created if necessary. A tenant gets the users and roles"
           + " too, as NAME@GROUP.",
       "The group serves no clients before the cut-over. While a side is down, the command keeps"
           + " trying. After a kill, it continues where it was."
