@@ -40,6 +40,15 @@
 /// has them, it fetches an image of the state in pieces. The image is written to a separate storage
 /// engine, made durable and recorded in the journal. Only then does [ImageSwitch] replace the old
 /// state. `ImageLimits` bounds the images of all groups of a node.
+///
+/// **Where each rule is decided**
+///
+/// | question | code |
+/// | --- | --- |
+/// | What keeps failing, and why? | `ports/Setbacks` records it, and `services/upkeep/SetbackReport` shows it. |
+/// | Does a batch take effect? | `apply/BatchWindows`, for a running replica and for a recovery |
+/// | Who may take how much of the reserve? | `ports/DiskRoom.Purpose` lists the grants, and `DiskSpace` keeps the account of deletes and markers. |
+/// | Does a replica fit? | `ports/DiskSpace` knows the reserve, and `services/placement/Disks` the reports of all nodes. |
 @NullMarked
 package io.quorate.replica;
 

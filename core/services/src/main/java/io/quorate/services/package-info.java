@@ -27,6 +27,30 @@
 /// | 0 | `watch` | finds the watchers of each change | `WatchHub` |
 /// | 0 | `contention` | lets calls wait for keys that a transaction holds | `LockWaits` |
 /// | 0 | `rpc` | declares methods, with their right, scope and reader | `ApiMethod` |
+///
+/// **Where each rule is decided**
+///
+/// | question | code |
+/// | --- | --- |
+/// | Has a failed write taken effect, and may it be repeated? | `api/errors/Failure`. A node sends its name, and the client decides by that. |
+/// | How does a service ask another node? | `peers/NodeApi` declares the calls, and `peers/Survey` asks all nodes. |
+/// | What does an operator see? | `directory/OverviewService` and `members/MembersService` answer both the console and `quorate status`. |
+/// | Can the cluster lose a node, so that a rollout may continue or the node may stop? | `members/Redundancy` |
+/// | Which calls are slow, and why? | `rpc/CallTimer` measures the phases of a call, and `rpc/SlowCalls` logs it. |
+/// | Was a group recovered without this node? | `groups/OldVoterGuard` holds its calls back until the node knows. |
+/// | May it grow? | `space/Quota` asks that size, and `node/FullDisks` whether enough voters have room. |
+/// | Why does something wait for space? | `upkeep/SpaceReport` |
+/// | When does dead space return? | `space/Reclaimer` |
+/// | What may a tenant restore? | `backup/TenantRestores` |
+/// | How fast may the corruption check read? | `upkeep/ReplicaHashes` |
+/// | May a caller hold more memory, and who is disconnected? | `base/accounts/AccountTree` and `Evictions` |
+/// | Whose call, read or command comes next? | `base/accounts/FairQueue`, in `rpc/Gate`, `SnapshotReads` and `Proposals` |
+/// | May a read wait for the memory of its response? | `ApiMethod.onlyReadsIf` declares the reads, and `auth/ResponseWait` waits. |
+/// | Does a call exceed its group's rates, and who causes a load? | `traffic/RateLimits`, `traffic/Traffic` |
+/// | May a group's leases and sessions grow? | `groups/ReplicatedMemory` |
+/// | How long may a watcher hold history? | `watch/HistoryKeeper` |
+/// | Where is a group? | `GroupRegistry.locate` in `groups` |
+/// | Has a change of the cluster taken effect, and may it still? | `groups/NumberedChange` |
 @NullMarked
 package io.quorate.services;
 

@@ -26,6 +26,16 @@
 /// constants, because all replicas must agree: see [io.quorate.api.errors.WriteLimits]. The size of
 /// a response depends on the node's own heap: see `StoreLimits`. `docs/reference/limits.md` lists
 /// the limits that clients notice.
+///
+/// **Where each rule is decided**
+///
+/// | question | code |
+/// | --- | --- |
+/// | At which revision do restored data continue? | `storage/mvcc/RevisionFloor`. `services/groups/FloorGate` logs it in a new cluster. |
+/// | How large is a group? | `storage/space/SpaceAccount` counts where the store writes and purges. |
+/// | May a delete write its history? | `storage/DeleteWriter`. Without room, `storage/space/RemovalPacer` limits what removals take. |
+/// | Which group gets the large caches? | `storage/cache/CacheShares` |
+/// | Which keys stay on the heap for lists? | `storage/spans/SpanBudget`, `CachedSpan` |
 @NullMarked
 package io.quorate.store;
 
