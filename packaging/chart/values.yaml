@@ -1,4 +1,4 @@
-# docs/operations/kubernetes.md explains these values.
+# docs/operations/kubernetes.md has the procedures that use these values.
 
 # The number of nodes: 1, or 3 to 64. Change it with helm upgrade, not with kubectl scale. More than 9 turn on placement.
 replicas: 3

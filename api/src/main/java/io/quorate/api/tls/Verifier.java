@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// At least one path to a trusted certificate must meet the [PathRules], and have no revoked
 /// certificate.
+///
+/// Certificates that a revoked CA has issued are rejected, even if that CA is trusted and the other
+/// end does not send its certificate.
 public final class Verifier extends X509ExtendedTrustManager {
   /// The conditions under which an accepted certificate stays accepted.
   ///

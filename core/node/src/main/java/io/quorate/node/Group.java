@@ -310,6 +310,9 @@ public final class Group<R> {
 
   /// The staleness of this node's state, in nanoseconds: the state includes every write that was
   /// completed at least this long ago. Empty if no barrier has succeeded since the start.
+  ///
+  /// It is the larger of the monotonic and the wall-clock time, because the monotonic clock stops
+  /// while a host is suspended.
   public OptionalLong stateAgeNanos() {
     var age = barrierAgeNanos();
     return age.isEmpty()

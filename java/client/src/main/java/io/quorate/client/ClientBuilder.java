@@ -184,6 +184,9 @@ public final class ClientBuilder {
   ///
   /// This is off by default, because the advertised URLs may be out of the client's reach. An
   /// endpoint that no member has advertised, such as a load balancer, is never dropped.
+  ///
+  /// A client with only TLS endpoints never follows a member to an `http://` URL. If all known
+  /// nodes leave between two lists, the client loses the cluster.
   public ClientBuilder followingMembers() {
     return followingMembers(FOLLOW_INTERVAL);
   }
@@ -201,6 +204,9 @@ public final class ClientBuilder {
   ///
   /// By default, frequent small puts and gets share one stream, which takes less CPU time. Behind a
   /// proxy that reads HTTP/2, calls never share a stream, so this setting is not needed there.
+  ///
+  /// Calls also get streams of their own if the server's `--max-concurrent-streams` is 1,024 or
+  /// less.
   public ClientBuilder withoutSharedStream() {
     sharesStreams = false;
     return this;

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If the lease of a held lock expires, another client gets the lock. [HeldLock] describes how to
 /// protect data in that case.
+///
+/// If no node answers, `lock()` retries until one client timeout after its lease is lost, and then
+/// throws a `QuorateException`. `tryLock(time)` overruns its time by at most two seconds. However,
+/// `tryLock()` without a time, and a client's first call, may take the whole client timeout.
 public final class DistributedLock implements Lock {
   private final String name;
   private final Acquirer acquirer;

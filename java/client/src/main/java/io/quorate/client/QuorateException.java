@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// of etcd's errors in the trailer `quorate-reason`, the message has that reason. If the cluster
 /// does not serve the call, the message ends with what is known about the cause, such as "no
 /// quorum" or "none of 3 nodes answers".
+///
+/// A node takes about seven seconds to report that it cannot serve, so with a shorter timeout it
+/// usually appears silent.
 public abstract class QuorateException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -62,6 +62,8 @@ public final class Replicated<M extends Machine<C, A>, C, A extends @Nullable Ob
   /// Adds a command to the log without waiting for its answer. The commands of a thread are applied
   /// in the order of its calls, except for those that fail. Functions that depend on the future may
   /// block.
+  ///
+  /// At most 64 MiB of commands may wait in a copy. Further ones are refused.
   public CompletableFuture<A> submit(C command) {
     var bytes = Copy.encode(type, command);
     return copy.start((core, reply) -> core.submit(bytes, reply));

@@ -105,6 +105,8 @@ public final class SharedCache<V> implements AutoCloseable {
   /// Returns the cached value, or loads and stores it. Only one caller among all programs runs its
   /// loader, while the others wait. A waiting caller loads the value itself after
   /// [CacheBuilder#loadWait], or if the cluster is unavailable.
+  ///
+  /// If the loading program dies, the others wait up to ten seconds before one of them takes over.
   public V getLoadingOnce(String key, Function<String, ? extends V> loader) {
     var local = localHit(key);
     if (local != null) {
@@ -332,6 +334,9 @@ public final class SharedCache<V> implements AutoCloseable {
   }
 
   /// Removes the value of a key, after its source has changed.
+  ///
+  /// If the group has reached its quota, the value is removed, but the call still throws, because
+  /// it cannot guard against slow loads. The same holds for [#put] and [#clear].
   ///
   /// @throws QuorateException if other programs may still get the old value
   public void evict(String key) {

@@ -22,6 +22,9 @@ import java.util.function.Function;
 /// several groups may not fit together, but then the transaction is not committed.
 ///
 /// Transactions are not thread-safe.
+///
+/// A read-only transaction also fails if a key was added to a range that it has read and deleted
+/// again, or if a compaction could have hidden such a key.
 public final class SoftwareTransaction {
   /// The state that all `SoftwareTransaction` objects of one transaction share, whichever group
   /// each of them reads and writes.

@@ -18,6 +18,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 ///
 /// Each test has a client of its own, which is closed after it. The client of a constructor or of a
 /// `@BeforeAll` method is closed after the class.
+///
+/// - Before each test, a stopped node is started again, and the group `default` is switched back to
+///   Raft.
+/// - If a test enables authentication, changes the members or closes the cluster, the next test
+///   gets a new cluster with a different address.
 public final class QuorateExtension implements BeforeEachCallback, ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(QuorateExtension.class);
 

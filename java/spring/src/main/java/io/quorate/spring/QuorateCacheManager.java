@@ -20,6 +20,10 @@ import org.springframework.util.function.SingletonSupplier;
 ///
 /// A `put` that follows a miss of the same key, on the same `Cache` object and thread, may be the
 /// result of a load. It becomes an eviction if the key was evicted or replaced meanwhile.
+///
+/// With several caches on one method, a loaded value is stored only in those in which the lookup
+/// was a miss. For a future or a publisher, Spring asks only the first cache. If a write to one
+/// cache fails, the call still tries the others before it throws.
 public final class QuorateCacheManager implements CacheManager, SmartInitializingSingleton {
   private final QuorateClient client;
   private final CacheProperties properties;

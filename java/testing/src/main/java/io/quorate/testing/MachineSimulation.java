@@ -17,6 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// snapshot.
 ///
 /// ```java
+/// - Each read also runs after each command, so a read that throws can check an invariant.
+/// - A run has about a hundred commands. `context.time()` begins in 2020, and jumps by seconds,
+///   hours, days and years.
+/// - If a static field of the machine or the test holds the `MachineType`, a second JVM repeats the
+///   first seed with a different time zone, locale, charset and clock.
+///
+/// Commands, answers and reads are compared by value, so your classes need no `equals`. They must
+/// not contain streams, functions or futures.
+///
 /// @Test
 /// void survivesFaults() {
 ///   MachineSimulation.of(Counter.TYPE)

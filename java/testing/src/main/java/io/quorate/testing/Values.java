@@ -28,6 +28,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns values into strings that can be compared, kept and shown. A user's class needs neither
 /// `equals` nor `toString`, because its fields are read.
+///
+/// - A user's class is compared by all fields. If it has `equals`, a field that only caches a
+///   getter's result does not count.
+/// - Lists, queues, and linked and sorted collections are compared in order, and other collections
+///   in any order.
+/// - A library's class is compared by `toString` if it has both that method and `equals`.
+/// - A stream, function or future fails the test.
 final class Values {
   private static final int MAX_DEPTH = 200;
   private static final int MAX_OBJECTS = 1_000_000;

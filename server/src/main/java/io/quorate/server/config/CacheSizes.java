@@ -6,6 +6,9 @@ import java.lang.management.ManagementFactory;
 /// The memory budget of a node's caches, divided among them. Each size is a limit in bytes: a cache
 /// takes memory only as it fills.
 ///
+/// A group gets the large caches when its versions outgrow 4 MiB, which is about 80,000 keys. The
+/// caches on the heap take at most an eighth of it, or 32 MiB if that is more.
+///
 /// @param storage RocksDB's blocks, indexes, filters and write buffers, outside the heap
 /// @param versions the cache of the keys' live versions in the groups that get the large caches; at
 ///   first that is `default`

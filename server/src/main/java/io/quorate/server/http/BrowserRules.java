@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// refused. With DNS rebinding, a page can also point its own host name at the node, and its origin
 /// then does not look foreign. So a plaintext request of a browser must use a host name that no
 /// stranger controls. With TLS, the certificate prevents that attack.
+///
+/// A node assumes that a request comes from a browser if the request has an `Origin` header, or has
+/// `Accept-Language` but no `Sec-Fetch-Mode`.
 public final class BrowserRules {
   private static final String ALL = "*";
   private static final String POLICY =

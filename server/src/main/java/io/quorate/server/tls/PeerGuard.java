@@ -21,6 +21,11 @@ import java.util.function.LongFunction;
 /// A signature of the CA is not enough, because kubeadm signs client certificates with the same CA.
 /// The certificate must be valid for a peer URL that this node has on record for the id. An unknown
 /// node, or one that asks to join, needs a certificate that is valid for all URLs that it names.
+///
+/// `--peer-cert-allowed-cn` and `--peer-cert-allowed-hostname` are checked at both ends of a link.
+/// Only subject alternative names count, and loopback names only for connections from the same
+/// host. So a client certificate without such names cannot pose as a node, even if the peers' CA
+/// has signed it, as with kubeadm.
 public final class PeerGuard implements LinkGuard {
   private final TlsSide tls;
   private final ServerConfig config;

@@ -7,6 +7,11 @@ import io.quorate.simulation.world.Trace;
 import java.util.List;
 
 /// Executes and records the runs of the lab.
+///
+/// A message between nodes takes 10 ms, a forced write about 0.05 ms, and clients have no delay.
+/// Heartbeats are 100 ms apart, and the election timeout is one second. So that the protocols
+/// themselves can be seen at work, only that timeout notices a silent host, and the nodes measure
+/// their lags only once a node is slowed down.
 public final class Lab {
   /// The maximum number of steps in one recording of a seed, which keeps the recording at a few
   /// megabytes.

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the rights and the account of every client call before the call is routed to a group. The
 /// calls then take turns at the [Gate].
+///
+/// A user who has no permission at all in a group gets the same error as if the group did not
+/// exist.
 public final class Authorizer {
   public static final List<MethodTable<?>> TABLES =
       List.of(AuthService.METHODS, LoginService.METHODS, PermissionService.METHODS);

@@ -20,7 +20,7 @@
 ///   participant can hold another prepare of the same transaction. Such a prepare is dropped.
 /// - A participant forgets a transaction when it ends.
 ///
-/// `docs/guides/transactions.md` describes the protocol between groups.
+/// `io.quorate.services.commit` describes the protocol between groups.
 @NullMarked
 package io.quorate.store.etcd.commit;
 

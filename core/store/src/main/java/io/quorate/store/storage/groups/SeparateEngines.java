@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The separate engines of a node's large groups. Only one migration runs at a time, because a
 /// second one could take the free disk space that the first one needs. Thread-safe.
+///
+/// A group that shrinks keeps its engine.
 final class SeparateEngines {
   private final Engines engines;
   private final GroupEngines.Limits limits;

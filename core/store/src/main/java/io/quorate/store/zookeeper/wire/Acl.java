@@ -7,6 +7,9 @@ import io.quorate.base.WireWriter;
 import java.util.List;
 
 /// The access control list of a znode.
+///
+/// Of an id with the scheme `x509`, only the first attribute is validated, so a malformed id such
+/// as `CN=a,b` is accepted and never matches. ZooKeeper answers `InvalidACL`.
 public record Acl(List<Entry> entries) {
   public static final int READ = 1;
   public static final int WRITE = 2;
