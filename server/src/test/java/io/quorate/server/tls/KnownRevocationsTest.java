@@ -27,12 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KnownRevocationsTest {
-  private static final Instant END = Instant.now().plus(Duration.ofDays(1));
-
   @TempDir Path directory = Path.of("");
 
-  private final Issuer old = Issuer.create("CA", END);
-  private final Issuer next = Issuer.create("CA", END);
+  private final Instant end = Instant.now().plus(Duration.ofDays(1));
+  private final Issuer old = Issuer.create("CA", end);
+  private final Issuer next = Issuer.create("CA", end);
   private final Authorities both =
       new Authorities(List.of(old.ca().certificate(), next.ca().certificate()), "");
 
@@ -85,7 +84,7 @@ class KnownRevocationsTest {
   @Test
   void listOfAnUnknownSignerCountsByName() throws Exception {
     var known = new Revocations();
-    known.add(List.of(listOfFirst(Issuer.create("CA", END), CRLReason.unspecified)), both);
+    known.add(List.of(listOfFirst(Issuer.create("CA", end), CRLReason.unspecified)), both);
     assertThat(refuses(known, first(old))).isTrue();
   }
 
