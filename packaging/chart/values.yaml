@@ -26,7 +26,7 @@ image:
 # Further flags of quorate server, such as {protocol: zab, quota-backend-bytes: 4GiB}. null removes a flag.
 flags: {}
 # The JVM's compiler: optimizing or quick. With quick, a light load takes less CPU time, but the highest rate is lower,
-# and snapshots are slower. See "Choose the compiler" in docs/operations/production.md.
+# and snapshots are slower. See docs/operations/production.md.
 compiler: optimizing
 # Further environment variables of the nodes, such as QUORATE_JAVA_OPTS, as in a container's env.
 env: []
