@@ -94,6 +94,11 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   /// timeout. Then it cancels the write, unless the write has taken effect. So
   /// [QuorateException.Unknown] occurs only if no node answers. With an etcd server, writes have no
   /// session, and lack this guarantee.
+  ///
+  /// The last quarter of a write's time, at most two seconds, is for cancelling it. It throws
+  /// `Unknown` if no node answers that, if its session has ended, or if the thread is interrupted.
+  /// An answer may have 16 MiB, and that to a repeated write 4 KiB. A longer one, as with large
+  /// previous values, throws `Unknown`, and `tookEffect()` is true.
   public QuorateClient writingOnce() {
     return with(calls.view().writingOnce(true));
   }

@@ -17,6 +17,11 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 
 /// Takes part in a leader election for each role in `quorate.leader-roles`, and for each
 /// [Candidate] bean. It publishes Spring Integration's `OnGrantedEvent` and `OnRevokedEvent`.
+///
+/// - `OnGrantedEvent` comes before `Candidate.onGranted`, because that method need not return.
+///   Spring's `LockRegistryLeaderInitiator` uses the opposite order. Prepare the role's endpoints
+///   in a listener with `@Order(Ordered.HIGHEST_PRECEDENCE)`.
+/// - Candidates wait in a queue, so there is no `OnFailedToAcquireMutexEvent`.
 public final class QuorateLeaders implements SmartLifecycle {
   /// The lifecycle phase of this bean, which is that of Spring Integration's own leader initiators.
   /// It comes after the phase of the endpoints that a leader starts.

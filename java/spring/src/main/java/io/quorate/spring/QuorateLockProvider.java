@@ -26,6 +26,9 @@ import org.apache.commons.logging.LogFactory;
 /// that lease frees the lock of a lost instance, so a wrong clock cannot let two jobs overlap. The
 /// instances' own clocks are used for `lockAtLeastFor`, and for a lock that is too short for a
 /// lease.
+///
+/// `lockAtMostFor` is a lease in whole seconds, which a failover may extend. A wrong clock
+/// therefore cannot let two jobs overlap, unless the time is below two seconds.
 public final class QuorateLockProvider implements ExtensibleLockProvider {
   private static final Log LOG = LogFactory.getLog(QuorateLockProvider.class);
   private static final String PREFIX = "quorate/shedlock/";

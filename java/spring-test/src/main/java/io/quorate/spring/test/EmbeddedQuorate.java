@@ -20,6 +20,8 @@ import java.lang.annotation.Target;
 /// members or closes the cluster, the next test gets a new context. The next test also gets a new
 /// context if a test has sent a command to a machine whose copy is still open, so that each test
 /// begins with that machine's initial state.
+///
+/// Beans of the type `LocalView` have caught up when a test begins.
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
