@@ -12,6 +12,7 @@ import io.quorate.server.config.Membership;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ActivityRecorder;
 import io.quorate.server.metrics.GroupMetrics;
+import io.quorate.server.metrics.NodeMetrics;
 import io.quorate.server.metrics.ServerMetrics;
 import io.quorate.server.zookeeper.FourLetterWords;
 import io.quorate.services.ServiceWiring;
@@ -260,6 +261,12 @@ final class NodeLifecycle {
       }
     });
     var _ = isOver.await(CATCH_UP_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  List<NodeMetrics.Declaration> declaredMetrics() {
+    return Stream.of(metrics().declarations(), new GroupMetrics(started.groups()).declarations())
+        .flatMap(List::stream)
+        .toList();
   }
 
   private ServerMetrics metrics() {

@@ -3,6 +3,7 @@ package io.quorate.server;
 import io.quorate.journal.DiskException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.metrics.NodeMetrics;
 import io.quorate.server.restore.ForcedCluster;
 import io.quorate.server.restore.Restore;
 import io.quorate.server.rpc.DirectPort;
@@ -102,6 +103,11 @@ public final class Server {
 
   public Summary summary() throws InterruptedException {
     return life.summary();
+  }
+
+  /// The metrics of this node and its groups, from which the reference is generated.
+  public List<NodeMetrics.Declaration> declaredMetrics() {
+    return life.declaredMetrics();
   }
 
   /// The port for clients in this process; empty until the node listens. Each lifecycle has its own

@@ -51,13 +51,15 @@ final class ServerFlags {
   static final Flag<List<Endpoint>> LISTEN_CLIENT_URLS =
       flag("listen-client-urls", CLIENT_URLS)
           .byDefault("http://localhost:2379")
-          .help("listen URLs for clients; one that ends with /GROUP serves that group");
+          .help(
+              "listen URLs for clients; one that ends with /GROUP serves that group; port 0 "
+                  + "selects a free port, which the node logs; needs --advertise-client-urls");
   static final Flag<List<Endpoint>> ADVERTISE_CLIENT_URLS =
       flag(
               "advertise-client-urls",
               URLS.parsedBy((flag, text) -> Endpoint.listWithGroups(flag, text, Endpoint::list)))
           .byDefault("http://localhost:2379")
-          .help("URLs under which clients reach this node, each with the /GROUP of its listen URL");
+          .help("URLs at which clients reach this node, each with the /GROUP of its listen URL");
   static final Flag<List<Endpoint>> TAKE_OVER_CLIENT_URLS =
       flag("take-over-client-urls", CLIENT_URLS.or(String::isBlank, List.of()))
           .help(
@@ -83,10 +85,14 @@ final class ServerFlags {
   static final Flag<List<Endpoint>> INITIAL_ADVERTISE_PEER_URLS =
       flag("initial-advertise-peer-urls", URLS)
           .byDefault("http://localhost:2380")
-          .help("URLs under which other nodes reach this node");
+          .help(
+              "URLs at which other nodes reach this node; in a new cluster, they must match "
+                  + "its entry in --initial-cluster");
   static final Flag<String> INITIAL_CLUSTER =
       flag("initial-cluster", text("NAME=URL,…", Notation.LIST))
-          .help("initial members of the cluster (default: only this node)");
+          .help(
+              "initial members of the cluster; a node with data uses them only to detect "
+                  + "changed addresses (default: only this node)");
   static final Flag<String> INITIAL_CLUSTER_STATE =
       flag("initial-cluster-state", oneOf(List.of("new", "existing")))
           .byDefault("new")
@@ -101,14 +107,17 @@ final class ServerFlags {
       flag("auto-join", SWITCH)
           .byDefault("false")
           .help(
-              "whether the running nodes add or replace a node without data that asks to join;"
-                  + " with users or client certificates, only if peers need a certificate");
+              "whether the running nodes admit a node without data that asks to join, as a "
+                  + "new member or as a replacement; with authentication or --trusted-ca-file, only"
+                  + " if peers need a certificate. A node that --initial-cluster does not list then"
+                  + " asks to join, so all nodes can have the same flags");
   static final Flag<Boolean> AUTO_JOIN_UNVERIFIED =
       flag("auto-join-unverified", SWITCH)
           .byDefault("false")
           .help(
               "whether --auto-join admits nodes without a certificate although clients need a"
-                  + " login; this gives all data to every host that reaches the peer port");
+                  + " login or a certificate; this gives all data to every host that reaches the "
+                  + "peer port");
   static final Flag<String> ZONE =
       flag("zone", text("NAME").parsedBy(ServerFlags::zone))
           .help(
@@ -117,8 +126,8 @@ final class ServerFlags {
       flag("replace-dead-after", duration(Duration.ofSeconds(5), Duration.ofNanos(Long.MAX_VALUE)))
           .byDefault("10m")
           .help(
-              "time after which the replicas of placed groups leave a node that is down; 0 for"
-                  + " never");
+              "how long a node may be down before the replicas of placed groups are moved off"
+                  + " it; 0: never");
   static final Flag<Boolean> SERVE_WITHOUT_DEFAULT =
       flag("serve-without-default", SWITCH)
           .byDefault("false")
@@ -153,8 +162,9 @@ final class ServerFlags {
       flag("leader-lease", millis(0, Integer.MAX_VALUE).map(Math::toIntExact))
           .byDefault("0")
           .help(
-              "leader lease in ms, during which the leader reads without asking the others; 0: none"
-                  + " (raft only)");
+              "duration of the leader lease in a new cluster in ms, during which the leader "
+                  + "serves reads without asking the other nodes; 0: none (raft only, and not for "
+                  + "hosts that suspend)");
   static final Flag<Integer> CLOCK_DRIFT =
       flag("clock-drift", count(1, Integer.MAX_VALUE).shownAs("PPM"))
           .byDefault("10000")
@@ -163,8 +173,8 @@ final class ServerFlags {
       flag("leaderless-reads", SWITCH)
           .byDefault("false")
           .help(
-              "in a new cluster, a node asks the nearest quorum instead of a leader that is far or"
-                  + " silent (paxos only)");
+              "whether a node of a new cluster confirms reads with the nearest quorum if the "
+                  + "leader is far away or does not respond (paxos only)");
   static final Flag<Long> HEARTBEAT_INTERVAL =
       flag("heartbeat-interval", millis(1, ConsensusConfig.MOST_ELECTION_MILLIS))
           .byDefault("100")
@@ -184,7 +194,9 @@ final class ServerFlags {
   static final Flag<Long> CATCH_UP_RATE =
       flag("catch-up-rate", bytes(4 << 20, 1L << 40))
           .byDefault("268435456")
-          .help("bytes per second that this node receives in snapshot transfers, at least 4MiB");
+          .help(
+              "maximum rate at which this node receives snapshot transfers, in bytes per "
+                  + "second; at least 4MiB");
   static final Flag<Integer> MAX_REQUEST_BYTES =
       flag("max-request-bytes", bytes(1 << 10, Network.MAX_COMMAND_BYTES).map(Math::toIntExact))
           .byDefault("1572864")
@@ -201,8 +213,9 @@ final class ServerFlags {
       flag("client-loops", autoOrCount(0, 64))
           .byDefault("auto")
           .help(
-              "threads for the connections of clients, up to 64; 0: the node loop has them; auto: 0"
-                  + " with up to 4 cores, otherwise a third of the cores, up to 8");
+              "threads for the connections of clients, up to 64; 0: the node loop serves the "
+                  + "connections; auto: 0 with up to 4 cores, otherwise a third of the cores, up to"
+                  + " 8");
   static final Flag<Duration> GRPC_KEEPALIVE_MIN_TIME =
       flag("grpc-keepalive-min-time", DURATION)
           .byDefault("5s")
@@ -231,14 +244,15 @@ final class ServerFlags {
               bytes(Long.MIN_VALUE, Long.MAX_VALUE).map(size -> size == 0 ? 2L << 30 : size))
           .byDefault("0")
           .help(
-              "storage size of a group from which puts are refused; 0: 2147483648, negative: no"
-                  + " limit");
+              "storage size at which a group begins to reject puts; 0: 2147483648, negative: "
+                  + "no limit");
   static final Flag<Long> CACHE_SIZE =
       flag("cache-size", CacheSizes.BUDGET)
           .byDefault("auto")
           .help(
-              "memory for the caches of this node, at least 32MiB; auto: a 64th of the machine's or"
-                  + " container's memory, from 96MiB to 2GiB");
+              "memory for the caches of this node, from 32MiB to the memory of the host or "
+                  + "container; auto or 0: a sixteenth of the JVM's maximum heap, from 96MiB to "
+                  + "2GiB");
   static final Flag<AutoCompaction.Mode> AUTO_COMPACTION_MODE =
       flag("auto-compaction-mode", text("periodic|revision").map(AutoCompaction.Mode::parse))
           .byDefault("periodic")
@@ -256,7 +270,9 @@ final class ServerFlags {
   static final Flag<Long> SNAPSHOT_BYTES =
       flag("snapshot-bytes", bytes(1 << 20, 1L << 40))
           .byDefault("67108864")
-          .help("journal size after which the store is flushed to disk");
+          .help(
+              "journal size after which the store is flushed to disk; takes the place of "
+                  + "etcd's --snapshot-count");
   static final Flag<Long> SEGMENT_BYTES =
       flag("segment-bytes", bytes(1 << 20, 1 << 30))
           .byDefault("67108864")
@@ -277,8 +293,9 @@ final class ServerFlags {
       flag("stop-wait", DURATION)
           .byDefault("0s")
           .help(
-              "after SIGTERM, keep serving for at most this time, until the cluster can lose this"
-                  + " node; nodes that get the signal together then stop one at a time");
+              "after SIGTERM, keep serving for at most this time, until the cluster can lose "
+                  + "this node or all hosts of --initial-cluster have left DNS; nodes that get the "
+                  + "signal together then stop one at a time");
   static final Flag<Optional<Path>> CERT_FILE =
       flag("cert-file", FILE)
           .help("certificate for https client and metrics URLs, followed by its chain");
@@ -291,19 +308,19 @@ final class ServerFlags {
       flag("client-cert-auth", TLS_SWITCH)
           .byDefault("false")
           .help(
-              "whether the common name of a client's certificate is its user; needs"
-                  + " --trusted-ca-file");
+              "whether the common name in a client's certificate identifies the user; needs "
+                  + "--trusted-ca-file");
   static final Flag<Optional<Path>> CLIENT_CRL_FILE =
       flag("client-crl-file", FILE)
           .help(
-              "revocation lists for certificates of clients (default: ca.crl beside the CA's"
-                  + " ca.crt)");
+              "revocation lists for certificates of clients (default: ca.crl beside a "
+                  + "--trusted-ca-file called ca.crt)");
   static final Flag<List<String>> CLIENT_CERT_ALLOWED_CN =
       flag("client-cert-allowed-cn", TLS_NAMES)
-          .help("common names of which a client's certificate must have one");
+          .help("allowed common names of clients' certificates");
   static final Flag<List<String>> CLIENT_CERT_ALLOWED_HOSTNAME =
       flag("client-cert-allowed-hostname", TLS_NAMES.shownAs("HOST,…"))
-          .help("hosts of which a client's certificate must be valid for one");
+          .help("allowed hosts of clients' certificates; one must match");
   static final Flag<Boolean> AUTO_TLS =
       flag("auto-tls", TLS_SWITCH)
           .byDefault("false")
@@ -329,14 +346,14 @@ final class ServerFlags {
   static final Flag<Optional<Path>> PEER_CRL_FILE =
       flag("peer-crl-file", FILE)
           .help(
-              "revocation lists for certificates of other nodes (default: ca.crl beside their"
-                  + " ca.crt)");
+              "revocation lists for certificates of other nodes (default: ca.crl beside a "
+                  + "--peer-trusted-ca-file called ca.crt)");
   static final Flag<List<String>> PEER_CERT_ALLOWED_CN =
       flag("peer-cert-allowed-cn", TLS_NAMES)
-          .help("common names of which a connecting node's certificate must have one");
+          .help("allowed common names of other nodes' certificates");
   static final Flag<List<String>> PEER_CERT_ALLOWED_HOSTNAME =
       flag("peer-cert-allowed-hostname", TLS_NAMES.shownAs("HOST,…"))
-          .help("hosts of which a connecting node's certificate must be valid for one");
+          .help("allowed hosts of other nodes' certificates; one must match");
   static final Flag<Boolean> PEER_SKIP_CLIENT_SAN_VERIFICATION =
       flag("peer-skip-client-san-verification", TLS_SWITCH)
           .byDefault("false")
@@ -393,10 +410,10 @@ final class ServerFlags {
   static final Flag<Duration> ZOOKEEPER_MAX_SESSION_TIMEOUT =
       flag("zookeeper-max-session-timeout", DURATION.parsedBy(ZooKeeperConfig::sessionTimeout))
           .byDefault("40s")
-          .help("longest session timeout that a client of ZooKeeper gets");
+          .help("longest session timeout that a ZooKeeper client is granted");
   static final Flag<String> ZOOKEEPER_SUPER_DIGEST =
       flag("zookeeper-super-digest", text("USER:HASH").parsedBy(ZooKeeperConfig::digest))
-          .help("digest of the ZooKeeper client that passes all ACLs");
+          .help("digest of the ZooKeeper client that bypasses all ACLs");
   static final Flag<Duration> ZOOKEEPER_SWEEP_INTERVAL =
       flag("zookeeper-sweep-interval", duration(Duration.ofMillis(100), Duration.ofMinutes(1)))
           .byDefault("1m")
@@ -408,13 +425,14 @@ final class ServerFlags {
                   .map(Math::toIntExact)
                   .or(String::isBlank, 0))
           .help(
-              "lower limit than --max-request-bytes for ZooKeeper's clients, like jute.maxbuffer");
+              "maximum size of a request from ZooKeeper's clients, if it should be lower than"
+                  + " --max-request-bytes; like jute.maxbuffer");
   static final Flag<Integer> ZOOKEEPER_MAX_CLIENT_CONNECTIONS =
       flag("zookeeper-max-client-connections", count(0, Integer.MAX_VALUE))
           .byDefault("0")
           .help(
-              "connections that one address may have to a port, like maxClientCnxns; 0: any"
-                  + " number");
+              "maximum number of connections from one address to one port, like "
+                  + "maxClientCnxns; 0: no limit");
   static final Flag<Optional<Path>> ZOOKEEPER_JAAS_FILE =
       flag("zookeeper-jaas-file", FILE)
           .help("ZooKeeper's JAAS file, with a keytab or with passwords; turns SASL on");
@@ -437,10 +455,10 @@ final class ServerFlags {
           .byDefault("false")
           .help("whether a sasl identity leaves out the principal's realm");
   static final Flag<List<String>> ZOOKEEPER_SASL_SUPER_USERS =
-      flag("zookeeper-sasl-super-users", list("NAME")).help("sasl identities that pass all ACLs");
+      flag("zookeeper-sasl-super-users", list("NAME")).help("sasl identities that bypass all ACLs");
   static final Flag<String> ZOOKEEPER_X509_SUPER_USER =
       flag("zookeeper-x509-super-user", text("SUBJECT").parsedBy(ZooKeeperConfig::subject))
-          .help("subject of the certificate that passes all ACLs");
+          .help("subject of the certificate that bypasses all ACLs");
   static final Flag<Boolean> ZOOKEEPER_REQUIRE_SASL =
       flag("zookeeper-require-sasl", SWITCH)
           .byDefault("false")
@@ -448,7 +466,9 @@ final class ServerFlags {
   static final Flag<Boolean> ZOOKEEPER_ALLOW_FAILED_SASL =
       flag("zookeeper-allow-failed-sasl", SWITCH)
           .byDefault("false")
-          .help("whether a client stays connected, without an identity, after its SASL has failed");
+          .help(
+              "whether a client stays connected, without an identity, after its SASL login "
+                  + "has failed");
   static final Flag<Boolean> ZOOKEEPER_PASSWORDS_WITH_KEYTAB =
       flag("zookeeper-passwords-with-keytab", SWITCH)
           .byDefault("false")

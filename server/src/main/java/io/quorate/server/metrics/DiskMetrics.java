@@ -37,7 +37,7 @@ final class DiskMetrics {
             storage::defragmenting)
         .histogram(
             "etcd_disk_backend_defrag_duration_seconds",
-            "Duration of defragmentations, in seconds.",
+            "Duration of defragmentations, in seconds. Reads and writes continue meanwhile.",
             storage::defragmentations)
         .gauge(
             "etcd_mvcc_db_open_read_transactions",

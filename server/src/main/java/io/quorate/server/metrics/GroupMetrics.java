@@ -42,7 +42,7 @@ public final class GroupMetrics {
     metrics
         .gauges(
             "quorate_group_size_bytes",
-            "Storage size of a group on disk in bytes.",
+            "Size of a group on this node's disk, in bytes.",
             LABELS,
             values -> add(values, group -> (double) group.store().disk().bytesOnDisk()))
         .gauges(
@@ -53,22 +53,24 @@ public final class GroupMetrics {
                 addEach(values, _ -> true, group -> (double) group.store().disk().bytesInUse()))
         .gauges(
             "quorate_group_quota_bytes",
-            "Storage size in bytes from which a group refuses writes.",
+            "Size in use at which a group rejects writes, in bytes; +Inf if there is no "
+                + "quota.",
             LABELS,
             values -> addEach(values, _ -> true, group -> quota(group.quota().limitBytes())))
         .gauges(
             "quorate_group_replica_unfit",
-            "1 for each replica on this node that refuses calls.",
+            "1 while this node's replica rejects calls; otherwise absent.",
             LABELS,
             values -> addEach(values, group -> group.group().fitness() != Fitness.FIT, _ -> 1))
         .counters(
             "quorate_group_calls_total",
-            "Number of calls and streams that this node has passed to a group.",
+            "Number of calls and streams that this node has passed to a group, without the "
+                + "refused ones.",
             LABELS,
             values -> add(values, group -> (double) group.load().calls()))
         .gauges(
             "quorate_group_revision",
-            "Newest revision of a group.",
+            "Newest revision of a group; it rises with each write at any node.",
             LABELS,
             values -> add(values, group -> (double) group.store().revision()));
     addTraffic(
@@ -81,11 +83,13 @@ public final class GroupMetrics {
         Traffic.Totals::responseBytes);
     addTraffic(
         "refused_calls",
-        "Number of calls that a rate limit or an overload has turned away.",
+        "Number of calls that a rate limit or an overload has turned away. Callers who "
+            + "are not logged in count as the group (strangers).",
         Traffic.Totals::refusals);
     metrics.histograms(
         "quorate_group_call_duration_seconds",
-        "Time until this node has answered a call of a group's client.",
+        "Time until this node has answered a call of a group's client, in seconds. "
+            + "Streams and waits for locks do not count.",
         LABELS,
         values -> forTraffic(Traffic.Totals::latency, DurationHistogram::plus, values::add));
     addReadCounter("local", "that began at once", ServedGroup::localReads);
@@ -205,6 +209,10 @@ public final class GroupMetrics {
         values.add(all.stream().skip(maxSeries).mapToDouble(value).sum(), OTHERS, "");
       }
     });
+  }
+
+  public List<NodeMetrics.Declaration> declarations() {
+    return metrics.declarations();
   }
 
   /// The metrics in the Prometheus format. Called on the node's loop.

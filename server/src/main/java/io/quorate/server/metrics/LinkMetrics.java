@@ -26,12 +26,13 @@ final class LinkMetrics {
     metrics
         .gauge(
             "quorate_node_lag_seconds",
-            "How much this node would delay writes as their leader; 0 while no node has a notable"
-                + " delay.",
+            "How much this node would delay a write as its leader, beyond its distance; 0 "
+                + "while no node has a notable delay.",
             () -> sick.lagNanos(node.id()) / 1e9)
         .gauges(
             "quorate_node_sick",
-            "Whether this node should not lead, because it is slow or lacks a link (1 or 0).",
+            "Whether this node should not lead (1 or 0), by cause: cpu, disk, network or "
+                + "missing_link.",
             List.of("cause"),
             values -> {
               for (var cause : SickNodes.Cause.values()) {

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -21,6 +22,12 @@ import java.util.function.Supplier;
 /// counters, so counters that have another name in etcd are registered as gauges.
 public final class NodeMetrics {
   private final PrometheusRegistry registry = new PrometheusRegistry();
+  private final List<Declaration> declarations = new ArrayList<>();
+
+  /// A metric as the reference describes it.
+  ///
+  /// @param type `gauge`, `counter` or `histogram`
+  public record Declaration(String name, String type, List<String> labels, String help) {}
 
   /// Receives the values of one metric.
   public interface Values {
@@ -51,6 +58,7 @@ public final class NodeMetrics {
   ///
   /// @param labels label names
   public NodeMetrics gauges(String name, String help, List<String> labels, Consumer<Values> read) {
+    declarations.add(new Declaration(name, "gauge", labels, help));
     GaugeWithCallback.builder()
         .name(name)
         .help(help)
@@ -69,6 +77,7 @@ public final class NodeMetrics {
   /// @param labels label names
   public NodeMetrics counters(
       String name, String help, List<String> labels, Consumer<Values> read) {
+    declarations.add(new Declaration(name, "counter", labels, help));
     CounterWithCallback.builder()
         .name(name)
         .help(help)
@@ -87,8 +96,14 @@ public final class NodeMetrics {
   /// @param labels label names
   public NodeMetrics histograms(
       String name, String help, List<String> labels, Consumer<Histograms> read) {
+    declarations.add(new Declaration(name, "histogram", labels, help));
     registry.register(new TimesCollector(name, help, labels, read));
     return this;
+  }
+
+  /// All registered metrics, including those that have no series at present.
+  List<Declaration> declarations() {
+    return List.copyOf(declarations);
   }
 
   /// All metrics in Prometheus's text format.

@@ -39,7 +39,8 @@ final class RpcMetrics {
     metrics
         .counters(
             "grpc_server_handled_total",
-            "Number of finished calls by status code.",
+            "Number of finished calls by status code. A call that its client cancels close "
+                + "to its grpc-timeout counts as DeadlineExceeded.",
             ENDED,
             values ->
                 calls

@@ -59,6 +59,10 @@ public final class ServerMetrics {
     process();
   }
 
+  public List<NodeMetrics.Declaration> declarations() {
+    return metrics.declarations();
+  }
+
   /// All metrics in the Prometheus format. Called on the node's loop.
   public String text() {
     return metrics.text();
@@ -100,7 +104,7 @@ public final class ServerMetrics {
             () -> inService(node -> node.group().failedProposals()))
         .gauge(
             "quorate_term",
-            "Current term.",
+            "Current term of the group default.",
             () -> inService(node -> node.group().leadership().term()))
         .counter(
             "quorate_damaged_frames_total",
@@ -108,13 +112,15 @@ public final class ServerMetrics {
             () -> inService(node -> node.damagedFrames()))
         .counter(
             "quorate_slow_calls_total",
-            "Number of slow calls, including those that were not logged.",
+            "Number of slow calls, including those that were not logged. A forwarded call "
+                + "can count at both nodes.",
             () -> sources.groups.map(groups -> groups.slowCalls().count()).orElse(0L))
         .gauge(
             "quorate_client_connections", "Number of gRPC connections.", sources.clients::getAsInt)
         .gauge(
             "quorate_out_of_service",
-            "Whether the node is permanently out of service (1 or 0).",
+            "Whether the node stays out of the cluster, for example because of a damaged "
+                + "file (1 or 0).",
             () -> sources.groups.isPresent() ? 0 : 1);
   }
 
@@ -178,7 +184,9 @@ public final class ServerMetrics {
   private void caches(CacheSizes sizes) {
     metrics.gauges(
         "quorate_cache_limit_bytes",
-        "The part of --cache-size that a cache may use, in bytes.",
+        "The part of --cache-size that a cache may use, in bytes. The cache storage is "
+            + "RocksDB's, pointers locates large values, versions and values serve the large "
+            + "groups, and other_groups serves the small ones.",
         List.of("cache"),
         limits -> {
           limits.add((double) sizes.storage(), "storage");

@@ -45,7 +45,7 @@ final class StoreMetrics {
     metrics
         .gauge(
             "etcd_server_quota_backend_bytes",
-            "Storage size in bytes from which writes are refused.",
+            "Storage size in bytes at which writes are rejected; +Inf if there is no quota.",
             () ->
                 GroupMetrics.quota(
                     sources
@@ -77,7 +77,7 @@ final class StoreMetrics {
   private void alarms() {
     metrics.gauges(
         "etcd_debugging_server_alarms",
-        "Active alarms.",
+        "Active alarms by name, or by number if the type is unknown.",
         List.of("server_id", "alarm_type"),
         values ->
             sources.groups().stream()
@@ -114,7 +114,8 @@ final class StoreMetrics {
             () -> ofStore(KvStore::purgedVersions))
         .counter(
             "etcd_server_slow_apply_total",
-            "Number of commands that took longer than --warning-apply-duration.",
+            "Number of commands that took longer than --warning-apply-duration, without "
+                + "their waits for storage. Reads do not count.",
             () -> ofCommands(CommandCounts::slow))
         .histograms(
             "etcd_server_apply_duration_seconds",
@@ -151,7 +152,8 @@ final class StoreMetrics {
             times::hashes)
         .histogram(
             "etcd_disk_backend_snapshot_duration_seconds",
-            "Time that a snapshot download keeps the storage snapshot open, in seconds.",
+            "Duration of the snapshots that clients save, in seconds. Those that other "
+                + "nodes fetch do not count.",
             times::snapshots);
   }
 
@@ -197,7 +199,11 @@ final class StoreMetrics {
 
   private void locks() {
     metrics
-        .gauge("quorate_locks_held", "Number of locks that are held.", measured.locks()::held)
+        .gauge(
+            "quorate_locks_held",
+            "Number of held locks below quorate/lock/. A read lock with several holders "
+                + "counts once.",
+            measured.locks()::held)
         .gauge(
             "quorate_lock_waiters",
             "Number of keys that wait for a lock.",
@@ -216,7 +222,8 @@ final class StoreMetrics {
             () -> ofGroups(GroupRegistry::unfinishedTransactions))
         .histograms(
             "quorate_transaction_duration_seconds",
-            "Time to commit a transaction across groups, in seconds.",
+            "Time to commit a transaction across groups at this node, in seconds. Conflicts"
+                + " have committed=false.",
             List.of("committed"),
             histograms -> {
               histograms.add(measured.transactions().of(true), "true");
@@ -227,7 +234,10 @@ final class StoreMetrics {
   /// Adds the totals over all groups. [GroupMetrics] has the series of single groups.
   private void groups() {
     metrics
-        .gauge("quorate_groups", "Number of groups.", () -> ofGroups(GroupRegistry::count))
+        .gauge(
+            "quorate_groups",
+            "Number of groups, including default.",
+            () -> ofGroups(GroupRegistry::count))
         .gauge(
             "quorate_scan_cache_used_bytes",
             "Memory used by the cache for lists, in bytes.",
@@ -236,19 +246,20 @@ final class StoreMetrics {
                     groups.all().stream().mapToLong(each -> each.store().cachedSpanBytes()).sum()))
         .gauge(
             "quorate_groups_with_alarm",
-            "Number of groups in which an alarm is raised.",
+            "Number of groups in which an alarm is raised. See quorate alarm list.",
             () -> ofGroups(GroupRegistry::withAlarm))
         .gauge(
             "quorate_groups_without_leader",
-            "Number of groups of which this node knows no leader.",
+            "Number of groups whose leader this node does not know. See quorate status.",
             () -> ofGroups(GroupRegistry::withoutLeader))
         .gauge(
             "quorate_groups_without_quorum",
-            "Number of groups, also on other nodes, of which this node reaches no quorum.",
+            "Number of groups, on any node, in which this node cannot reach a quorum.",
             () -> ofServed(served -> (double) served.members().groupsWithoutQuorum()))
         .gauge(
             "quorate_groups_lacking_voter",
-            "Number of groups, also on other nodes, with a voter that this node does not reach.",
+            "Number of groups, on any node, in which a voter is unreachable from this node "
+                + "or has stopped following because its disk is full.",
             () -> ofServed(served -> (double) served.members().groupsLackingVoter()))
         .gauge(
             "quorate_replicas_unfit",
@@ -299,7 +310,8 @@ final class StoreMetrics {
             () -> ofServed(served -> (double) served.authorizer().failedLogins()))
         .counter(
             "quorate_forwarded_calls_total",
-            "Number of calls and streams that this node has passed to a node with a replica.",
+            "Number of calls and streams that this node has forwarded to a node with a "
+                + "replica, including the steps of transactions, lists and backups.",
             () -> ofServed(served -> (double) served.forwarder().forwarded()));
   }
 

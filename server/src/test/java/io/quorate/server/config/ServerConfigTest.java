@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.quorate.consensus.Era;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -363,18 +361,6 @@ class ServerConfigTest {
     assertThat(
             ServerConfig.parse(List.of("--log-format=console"), Map.of()).monitoring().logFormat())
         .isEqualTo("text");
-  }
-
-  @Test
-  void flagReferenceListsAllFlagsWithTheirDefaults() throws IOException {
-    var page = Files.readString(Path.of("..", "docs", "reference/configuration.md"));
-    Pattern.compile("^  --(\\S+) .*\\n +(?:.*\\(default (\\S+)\\)$)?", Pattern.MULTILINE)
-        .matcher(ServerConfig.help())
-        .results()
-        .forEach(flag -> {
-          var fallback = flag.group(2) == null ? "" : "`%s`".formatted(flag.group(2));
-          assertThat(page).contains("| `%s` | %s".formatted(flag.group(1), fallback));
-        });
   }
 
   @Test

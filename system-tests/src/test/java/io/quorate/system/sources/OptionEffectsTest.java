@@ -65,12 +65,10 @@ class OptionEffectsTest {
     var table = table();
     for (var option : options().entrySet()) {
       var verdict = table.getOrDefault(option.getKey(), "");
-      for (var text : List.of(option.getValue(), documentationOf(option))) {
-        var words = text.toLowerCase(Locale.ROOT);
-        assertThat(words.contains(FOR_COMPATIBILITY))
-            .as("whether %s is %s: %s", option.getKey(), FOR_COMPATIBILITY, text)
-            .isEqualTo(verdict.equals(COMPATIBILITY));
-      }
+      var help = option.getValue();
+      assertThat(help.toLowerCase(Locale.ROOT).contains(FOR_COMPATIBILITY))
+          .as("whether %s is %s: %s", option.getKey(), FOR_COMPATIBILITY, help)
+          .isEqualTo(verdict.equals(COMPATIBILITY));
     }
   }
 
@@ -162,18 +160,6 @@ class OptionEffectsTest {
       command = Objects.requireNonNull(command.getSubcommands().get(word));
     }
     return command.getCommandSpec();
-  }
-
-  /// The row of a flag in the reference. Other options have only their help.
-  private static String documentationOf(Map.Entry<String, String> option) throws IOException {
-    if (!option.getKey().startsWith("server ")) {
-      return option.getValue();
-    }
-    var start = "| `%s` |".formatted(option.getKey().replace("server --", ""));
-    return Files.readAllLines(Built.ROOT.resolve("docs/reference/configuration.md")).stream()
-        .filter(line -> line.startsWith(start))
-        .findFirst()
-        .orElse("");
   }
 
   /// The text of the methods and fields of a class, by their names.
