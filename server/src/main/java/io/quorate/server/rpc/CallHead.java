@@ -29,8 +29,8 @@ record CallHead(
     @Nullable String clientVersion,
     long timeoutNanos,
     long arrivedAt) {
-  /// How much earlier than its timeout a client may give up, regardless of the timeout's length.
-  /// The Java client rounds its timeout up by as much as 200 ms.
+  /// How much earlier than its timeout a client may cancel, regardless of the timeout's length. The
+  /// Java client rounds its timeout up by as much as 200 ms.
   private static final long EARLY_NANOS = 250_000_000;
 
   private static final Metadata.Key<String> CLIENT_VERSION =

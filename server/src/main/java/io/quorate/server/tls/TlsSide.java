@@ -217,7 +217,7 @@ public final class TlsSide {
   }
 
   /// Fails if a file in use has disappeared. The revocation list beside a CA is optional, but its
-  /// loss is a mistake that the operator should hear of.
+  /// loss is a mistake that the operator should see.
   private void requireAllInUse(Contexts.Contents contents) {
     for (var file : inUse.files().keySet()) {
       if (!contents.files().containsKey(file)) {
