@@ -95,12 +95,23 @@ public final class LockCommand extends ClusterCommand {
     }
   }
 
+  /// Waits for the lock. A signal closes the client meanwhile, because the command's place in the
+  /// queue would otherwise block the next waiters until it expires.
   private Optional<HeldLock> acquire(QuorateClient client, Duration duration, LockListener listener)
       throws InterruptedException {
     var lock = client.lock(name, duration, listener);
-    return wait == null
-        ? Optional.of(lock.acquire())
-        : lock.tryAcquire(Duration.ofMillis((long) (wait * 1000)));
+    var leave = new Thread(client::close, "quorate-leave-queue");
+    Runtime.getRuntime().addShutdownHook(leave);
+    try {
+      return wait == null
+          ? Optional.of(lock.acquire())
+          : lock.tryAcquire(Duration.ofMillis((long) (wait * 1000)));
+    } finally {
+      ShutdownHook.remove(leave);
+      if (leave.getState() != Thread.State.NEW) {
+        Thread.sleep(Long.MAX_VALUE); // the signal ends the process, without an error message
+      }
+    }
   }
 
   private int hold(HeldLock lock, CountDownLatch lost) throws InterruptedException {

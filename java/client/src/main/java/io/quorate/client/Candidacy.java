@@ -4,11 +4,15 @@ import io.quorate.client.core.Done;
 import io.quorate.client.core.Loop;
 import io.quorate.client.shell.CallbackThreads;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// A client's candidacy in an [Election]. The client stands for election until this object is
 /// closed. Closing it also ends a leadership that the client holds.
 public final class Candidacy implements AutoCloseable {
   private static final long PAUSE_MILLIS = 500;
+
+  /// The longest time that the JVM's shutdown waits for an interrupted candidate to withdraw.
+  private static final long EXIT_SECONDS = 3;
 
   private final Acquirer acquirer;
   private final Shell shell;
@@ -17,6 +21,10 @@ public final class Candidacy implements AutoCloseable {
   private final Thread thread;
   private final Shell.Dependent dependent = new ClientEvents();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
+
+  /// Completes when the candidacy has ended, or keeps its leadership through the JVM's shutdown.
+  private final CompletableFuture<Done> readyForExit = ended.copy();
+
   private boolean isClosed;
   private boolean isExiting;
 
@@ -125,6 +133,9 @@ public final class Candidacy implements AutoCloseable {
     private void awaitEnd() {
       synchronized (Candidacy.this) {
         while (!isOver && !isClosed) {
+          if (isExiting) {
+            readyForExit.complete(Done.DONE);
+          }
           try {
             Candidacy.this.wait();
           } catch (InterruptedException e) {
@@ -150,7 +161,7 @@ public final class Candidacy implements AutoCloseable {
         isExiting = true;
         thread.interrupt();
       }
-      return Shell.done();
+      return readyForExit.completeOnTimeout(Done.DONE, EXIT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override

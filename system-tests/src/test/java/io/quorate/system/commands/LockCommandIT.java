@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.quorate.client.KeyRange;
+import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
@@ -91,7 +93,36 @@ class LockCommandIT {
     }
   }
 
-  /// The process that the client starts at its exit must not count as a process of the job.
+  @ParameterizedTest
+  @ValueSource(strings = {"lock queue", "lock queue -- true", "elect queue v -- true"})
+  void signalTakesAWaiterOutOfTheQueue(String line) throws Exception {
+    var words = new ArrayList<>(List.of(line.split(" ", -1)));
+    words.add(1, "--ttl=3600");
+    var keys =
+        Query.of(
+            KeyRange.prefix(
+                words.getFirst().equals("lock")
+                    ? "quorate/lock/queue/"
+                    : "quorate/election/queue/"));
+    var first = new ProcessBuilder(command(words.getFirst(), "--ttl=3600", "queue")).start();
+    try {
+      Awaitility.await().until(() -> client.get(keys).count() == 1);
+      var waiter = new ProcessBuilder(command(words.toArray(String[]::new))).start();
+      try {
+        Awaitility.await().until(() -> client.get(keys).count() == 2);
+        waiter.toHandle().destroy();
+        assertThat(waiter.errorReader().lines()).allMatch(note -> note.startsWith("waiting for"));
+        Awaitility.await().until(() -> client.get(keys).count() == 1);
+      } finally {
+        waiter.destroyForcibly();
+      }
+      first.destroy();
+      Awaitility.await().until(() -> client.get(keys).count() == 0);
+    } finally {
+      first.destroyForcibly();
+    }
+  }
+
   @Test
   void signalEndsTheCommandOfALeaderWithoutAKill() throws Exception {
     var script = "trap 'sleep 3; exit' TERM; sleep 100 & echo up; wait";
