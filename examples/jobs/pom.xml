@@ -38,7 +38,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
-      <version>7.13.0</version>
+      <version>7.12.0</version>
     </dependency>
   </dependencies>
 

@@ -107,7 +107,7 @@ class SpringStarterIT {
   @ParameterizedTest(name = "Java {0}, Spring Boot {1}")
   @CsvSource({
     "17, 3.5.16, 6.10.0, LockRegistry",
-    "25, 4.2.1, 7.13.0, LockRegistry<DistributedLock>"
+    "25, 4.2.1, 7.12.0, LockRegistry<DistributedLock>"
   })
   void adaptersWork(int java, String springBoot, String shedLock, String registry)
       throws Exception {
