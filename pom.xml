@@ -440,7 +440,9 @@
       <plugin>
         <!--
           Modules build in parallel: see .mvn/maven.config. This goal is not marked as thread-safe, but its only shared
-          state is a cache that the root project fills first. So .mvn/jvm.config turns the warning off.
+          state is a cache that the root project fills first. So .mvn/jvm.config turns the warning off. It also omits the
+          plugins' routine lines, and their warnings that a minimized jar has no module-info and that a rebuilt jar
+          replaces its copy in target/lib.
         -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
