@@ -81,6 +81,8 @@
 
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <!-- Failsafe itself ignores -DskipTests. -->
+    <skipITs>${skipTests}</skipITs>
     <!-- The profile dist turns these on. -->
     <dist.skip>true</dist.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -304,8 +306,6 @@
             </systemPropertyVariables>
             <!-- JUnit's timeout only interrupts a thread, which does not end an endless loop. -->
             <forkedProcessTimeoutInSeconds>${test.process-seconds}</forkedProcessTimeoutInSeconds>
-            <!-- Failsafe itself ignores -DskipTests. -->
-            <skipTests>${skipTests}</skipTests>
           </configuration>
           <executions>
             <execution>
