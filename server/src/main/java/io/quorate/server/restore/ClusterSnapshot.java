@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /// The data with which a cluster begins: one snapshot file for its group `default`, or a directory
 /// with the snapshot `NAME.db` of each group.
@@ -183,6 +184,12 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
         checked.unusable.put(group, String.valueOf(e.getMessage()));
       }
     });
+    for (var group : checked.intact.firstEntry().getValue().summary().groups().groups()) {
+      var file = file(path, group.name());
+      if (!sums.containsKey(group.name()) && Files.exists(file)) {
+        checked.unusable.put(group.name(), "%s has no checksum for %s".formatted(LIST, file));
+      }
+    }
     return checked;
   }
 
@@ -198,8 +205,8 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
 
   private Map<String, String> sums() {
     var sums = new LinkedHashMap<String, String>();
-    try {
-      for (var line : Files.readAllLines(path.resolve(LIST))) {
+    try (var text = new YamlUnicodeReader(Files.newInputStream(path.resolve(LIST)))) {
+      for (var line : text.readAllLines()) {
         var words = line.strip().split("\\s+", 2);
         if (words.length == 2) {
           sums.put(words[1], words[0]);

@@ -39,7 +39,7 @@ final class KnownRevocations implements AuthPorts.Revocations {
       }
     } catch (IOException e) {
       throw new UsageException(
-          "cannot read the revoked certificates in %s: %s; copy that file from another node"
+          "cannot read the revoked certificates in %s: %s; copy that file from another node, or delete it to take the revocations from the cluster's data"
               .formatted(file, FileDisk.reason(e)));
     }
     savedSize = size();

@@ -8,6 +8,7 @@ import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,6 +44,14 @@ class RestoredRevisionsIT {
   }
 
   private static void restoreWithADamagedFile(Cluster cluster, Path backup) throws Exception {
+    var list = backup.resolve("groups.txt");
+    var lines = Files.readAllLines(list);
+    Files.write(list, lines.stream().filter(line -> !line.endsWith("broken")).toList());
+    var cut = Cluster.run(Cluster.quorate("snapshot", "status", backup.toString()));
+    assertThat(cut.exit()).isEqualTo(3);
+    assertThat(cut.err()).contains("the group broken is left out", "no checksum");
+
+    Files.writeString(list, String.join("\r\n", lines), StandardCharsets.UTF_16);
     Files.writeString(backup.resolve("broken.db"), "");
     var status = Cluster.run(Cluster.quorate("snapshot", "status", backup.toString()));
     for (var ran : List.of(status, cluster.restore(1, backup))) {
