@@ -20,7 +20,8 @@ class CallErrorTest {
       var error = CallError.of(statusOf(failure, Failure.TOO_MANY_REQUESTS.text()), failure.name());
       var effect =
           switch (failure) {
-            case WRITTEN_BUT_RESPONSE_TOO_LARGE, TOO_MUCH_UNREAD -> Effect.APPLIED;
+            case WRITTEN_BUT_RESPONSE_TOO_LARGE, TOO_MUCH_UNREAD, RECOVERED_EARLIER ->
+                Effect.APPLIED;
             case SESSION_ENDED,
                 ACKNOWLEDGED,
                 REPLICA_MOVED,
