@@ -142,6 +142,15 @@
   </dependencies>
 
   <build>
+    <!-- The module has no main classes. This creates their empty directory, without which the compiler warns. -->
+    <resources>
+      <resource>
+        <directory>src</directory>
+        <excludes>
+          <exclude>**</exclude>
+        </excludes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
