@@ -12,20 +12,6 @@ import java.util.List;
 /// Writes the lines of one call or stream into the audit log. A change gets its line as soon as it
 /// is applied, because the call may last much longer, or fail afterwards.
 final class AuditedCall implements CallAudit {
-  /// The read methods, which `--audit-level writes` leaves out of the audit log. Snapshots are not
-  /// among them, because they reveal all data at once.
-  private static final List<String> READS =
-      List.of(
-          ("Range RangeStream Watch LeaseTimeToLive LeaseLeases LeaseKeepAlive Acknowledge Leader"
-                  + " Observe Await Status Hash HashKV MemberList AuthStatus UserGet UserList"
-                  + " RoleGet RoleList List Overview Activity Changes Takeovers State Prefixes Top"
-                  + " Permissions")
-              .split(" "));
-
-  /// The methods that run transactions. The audit log counts such a call as a read if its request
-  /// names no key to write.
-  private static final List<String> TRANSACTIONS = List.of("Txn", "Commit");
-
   /// The outcomes that are logged even for reads, in gRPC's and in ZooKeeper's terms.
   private static final List<String> DENIALS =
       List.of("PERMISSION_DENIED", "UNAUTHENTICATED", "NO_AUTH");
@@ -98,12 +84,9 @@ final class AuditedCall implements CallAudit {
   }
 
   private boolean isRead(Bytes request) {
-    var name = method.descriptor().getBareMethodName();
-    return READS.contains(name)
-        || (TRANSACTIONS.contains(name)
-            && !request.isEmpty()
-            && authorizer.demand(method, metadata, request).uses().stream()
-                .allMatch(use -> use.written().isEmpty()));
+    return method.effect().isRead()
+        || (!request.isEmpty()
+            && method.onlyReads(() -> authorizer.demand(method, metadata, request)));
   }
 
   /// The user's name for the log. While authentication is off, it is the common name of the

@@ -32,6 +32,7 @@ import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
@@ -64,88 +65,147 @@ import org.jspecify.annotations.Nullable;
 final class AuthService {
   static final MethodTable<AuthService> METHODS =
       MethodTable.of(
-          ApiMethod.of(AuthGrpc.getAuthEnableMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  AuthGrpc.getAuthEnableMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .at("auth/enable")
               .unary(once(atOnce(AuthService::enable))),
-          ApiMethod.of(AuthGrpc.getAuthDisableMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  AuthGrpc.getAuthDisableMethod(), Scope.CLUSTER, Effect.CONTROLS_DATA, Right.ROOT)
               .at("auth/disable")
               .unary(change((_, _) -> new PolicyChange.Disable())),
-          ApiMethod.of(AuthGrpc.getAuthStatusMethod(), Scope.CLUSTER, Right.OPEN)
+          ApiMethod.of(
+                  AuthGrpc.getAuthStatusMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.OPEN)
               .at("auth/status")
               .unary(afterBarrier(AuthService::status)),
-          ApiMethod.of(AuthGrpc.getUserAddMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  AuthGrpc.getUserAddMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .at("auth/user/add")
               .auditTarget((it, _) -> it.getName())
               .unary(once(atOnce(AuthService::addUser))),
           ApiMethod.of(
                   AuthGrpc.getUserGetMethod(),
                   Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
                   call -> toGetUser(call.request().getName()))
               .at("auth/user/get")
               .auditTarget((it, _) -> it.getName())
               .unary(afterBarrier(AuthService::user)),
-          ApiMethod.of(AuthGrpc.getUserListMethod(), Scope.CLUSTER, Right.ADMINISTRATOR_READS)
+          ApiMethod.of(
+                  AuthGrpc.getUserListMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.ADMINISTRATOR_READS)
               .at("auth/user/list")
               .unary(afterBarrier(AuthService::users)),
-          ApiMethod.of(AuthGrpc.getUserDeleteMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  AuthGrpc.getUserDeleteMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .at("auth/user/delete")
               .auditTarget((it, _) -> it.getName())
               .unary(
                   change((it, view) -> new PolicyChange.DeleteUser(view.userName(it.getName())))),
-          ApiMethod.of(AuthGrpc.getUserChangePasswordMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  AuthGrpc.getUserChangePasswordMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .at("auth/user/changepw")
               .auditTarget((it, _) -> it.getName())
               .unary(once(afterBarrier(AuthService::changePassword))),
-          ApiMethod.of(AuthGrpc.getUserGrantRoleMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  AuthGrpc.getUserGrantRoleMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .at("auth/user/grant")
               .auditTarget((it, _) -> it.getUser() + " " + it.getRole())
               .unary(
                   change((it, view) ->
                       new PolicyChange.GrantRole(
                           view.userName(it.getUser()), view.roleName(it.getRole())))),
-          ApiMethod.of(AuthGrpc.getUserRevokeRoleMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  AuthGrpc.getUserRevokeRoleMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .at("auth/user/revoke")
               .auditTarget((it, _) -> it.getName() + " " + it.getRole())
               .unary(
                   change((it, view) ->
                       new PolicyChange.RevokeRole(
                           view.userName(it.getName()), view.roleName(it.getRole())))),
-          ApiMethod.of(AuthGrpc.getRoleAddMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  AuthGrpc.getRoleAddMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .at("auth/role/add")
               .auditTarget((it, _) -> it.getName())
               .unary(change((it, view) -> new PolicyChange.AddRole(view.roleName(it.getName())))),
           ApiMethod.of(
                   AuthGrpc.getRoleGetMethod(),
                   Scope.ABOUT_GROUP,
+                  Effect.INSPECTS_CLUSTER,
                   call -> toGetRole(call.keys(), call.request().getRole()))
               .at("auth/role/get")
               .auditTarget((it, _) -> it.getRole())
               .unary(
                   afterBarrier((service, call) ->
                       service.inGroup(call, call.request.getRole(), service::role))),
-          ApiMethod.of(AuthGrpc.getRoleListMethod(), Scope.CLUSTER, Right.ADMINISTRATOR_READS)
+          ApiMethod.of(
+                  AuthGrpc.getRoleListMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.ADMINISTRATOR_READS)
               .at("auth/role/list")
               .unary(afterBarrier(AuthService::roles)),
-          ApiMethod.of(AuthGrpc.getRoleDeleteMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  AuthGrpc.getRoleDeleteMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .at("auth/role/delete")
               .auditTarget((it, _) -> it.getRole())
               .unary(
                   change((it, view) -> new PolicyChange.DeleteRole(view.roleName(it.getRole())))),
-          ApiMethod.of(AuthGrpc.getRoleGrantPermissionMethod(), Scope.ABOUT_GROUP, Right.OWNER)
+          ApiMethod.of(
+                  AuthGrpc.getRoleGrantPermissionMethod(),
+                  Scope.ABOUT_GROUP,
+                  Effect.CONTROLS_DATA,
+                  Right.OWNER)
               .at("auth/role/grant")
               .auditTarget((it, _) -> it.getName())
               .unary(
                   once(
                       afterBarrier((service, call) ->
                           service.inGroup(call, call.request.getName(), service::grant)))),
-          ApiMethod.of(AuthGrpc.getRoleRevokePermissionMethod(), Scope.ABOUT_GROUP, Right.OWNER)
+          ApiMethod.of(
+                  AuthGrpc.getRoleRevokePermissionMethod(),
+                  Scope.ABOUT_GROUP,
+                  Effect.CONTROLS_DATA,
+                  Right.OWNER)
               .at("auth/role/revoke")
               .auditTarget((it, _) -> it.getRole())
               .unary(
                   once(
                       afterBarrier((service, call) ->
                           service.inGroup(call, call.request.getRole(), service::revoke)))),
-          ApiMethod.of(EtcdMoveGrpc.getTenantMethod(), Scope.ABOUT_GROUP, Right.OWNER_READS)
+          ApiMethod.of(
+                  EtcdMoveGrpc.getTenantMethod(),
+                  Scope.ABOUT_GROUP,
+                  Effect.CONTROLS_DATA,
+                  Right.OWNER_READS)
               .unary(afterBarrier((service, call) -> service.inGroup(call, "", service::tenant))));
 
   /// The maximum length of a password, because bcrypt ignores further bytes.

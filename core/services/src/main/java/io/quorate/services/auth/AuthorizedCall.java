@@ -212,7 +212,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
       return;
     } else if (!hasWaitedForMemory
         && caller.charge().mustResponseWait(bytes)
-        && method.onlyReads(request)) {
+        && method.onlyReads(this::demand)) {
       readAgainLater(bytes);
     } else if (caller.isCurrent() || demand().answer() == Demand.Answer.UNCHECKED) {
       end(bytes, null);

@@ -13,6 +13,7 @@ import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.Gate;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
@@ -218,7 +219,7 @@ final class CheckedCaller implements Caller {
   public boolean takeTurn(long price, Runnable later) {
     boolean passes = gate.passes(price);
     if (!passes) {
-      gate.await(charge, price, method.isRenewal(), _ -> later.run());
+      gate.await(charge, price, method.effect() == Effect.RENEWS, _ -> later.run());
     }
     return passes;
   }

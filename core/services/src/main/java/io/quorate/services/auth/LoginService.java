@@ -15,6 +15,7 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -32,11 +33,19 @@ import org.jspecify.annotations.Nullable;
 final class LoginService {
   static final MethodTable<LoginService> METHODS =
       MethodTable.of(
-          ApiMethod.of(AuthGrpc.getAuthenticateMethod(), Scope.CLUSTER, Right.OPEN)
+          ApiMethod.of(
+                  AuthGrpc.getAuthenticateMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_CLUSTER,
+                  Right.OPEN)
               .at("auth/authenticate")
               .auditTarget(LoginService::knownName)
               .unary(LoginService::authenticate),
-          ApiMethod.of(UsersGrpc.getLogOutMethod(), Scope.CLUSTER, _ -> Demand.ANY_USER)
+          ApiMethod.of(
+                  UsersGrpc.getLogOutMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  _ -> Demand.ANY_USER)
               .unary(LoginService::logOut));
 
   /// How long a logout is remembered after its token has expired, because the clock of another node

@@ -10,6 +10,7 @@ import io.quorate.api.quorate.RolePermission;
 import io.quorate.api.quorate.UsersGrpc;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
@@ -27,6 +28,7 @@ final class PermissionService {
           ApiMethod.of(
                   UsersGrpc.getPermissionsMethod(),
                   Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
                   call -> AuthService.toGetUser(call.request().getName()))
               .auditTarget((it, _) -> it.getName())
               .unary(PermissionService::list));

@@ -13,12 +13,12 @@ import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.InterceptedReply;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.GroupKind;
 import java.util.BitSet;
@@ -44,20 +44,6 @@ public final class TreeGuard {
   /// @param withLogin the trees whose ports admit no anonymous client. They are protected even
   ///   without an ACL
   public record Settings(boolean isOn, Set<String> served, Set<String> withLogin) {}
-
-  /// The methods that need no guard, because they neither show nor change a znode, and give no
-  /// rights. All other methods are guarded.
-  private static final List<String> HARMLESS =
-      List.of(
-          ("AuthStatus Authenticate UserGet UserList RoleGet RoleList Status Alarm Defragment"
-               + " MoveLeader Downgrade MemberList MemberPromote MemberRemove Changes Drain Retire"
-               + " List Overview Activity Create Switch Resolve Takeovers State Stop Start"
-               + " OpenAdmin SettleAdmin")
-              .split(" "));
-
-  /// The methods that are called in one group, but concern all groups because they give a new node
-  /// the data of all groups.
-  private static final List<String> OF_CLUSTER = List.of("MemberAdd", "MemberUpdate");
 
   /// A read that tests whether a group on another node is protected. The node with the replica
   /// answers or refuses it like any other read.
@@ -96,14 +82,11 @@ public final class TreeGuard {
   }
 
   private boolean guards(ApiMethod<?> method) {
-    return settings.isOn
-        && !HARMLESS.contains(method.descriptor().getBareMethodName())
-        && !method.descriptor().equals(TreeService.CONNECT);
+    return settings.isOn && method.effect().bypassesAcls();
   }
 
   private static boolean isOfOneGroup(ApiMethod<?> method) {
-    return method.scope().isRouted()
-        && !OF_CLUSTER.contains(method.descriptor().getBareMethodName());
+    return method.scope().isRouted() && method.effect() != Effect.ADMITS_NODE;
   }
 
   /// Whether a call is exempt from the guard for as long as it lasts, because its caller is trusted

@@ -7,6 +7,7 @@ import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
@@ -23,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class BackupService {
   public static final MethodTable<BackupService> METHODS =
       MethodTable.of(
-          ApiMethod.of(BackupsGrpc.getSaveMethod(), Scope.CLUSTER, Right.ROOT_READS).stream(
-              Right.ToOpen.ROOT, (service, _, responses) -> service.open(responses)));
+          ApiMethod.of(
+              BackupsGrpc.getSaveMethod(), Scope.CLUSTER, Effect.CONTROLS_DATA, Right.ROOT_READS)
+              .stream(Right.ToOpen.ROOT, (service, _, responses) -> service.open(responses)));
 
   /// The maximum number of backups that run at a time. Each running backup keeps the files of all
   /// groups from being deleted.

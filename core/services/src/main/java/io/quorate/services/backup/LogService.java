@@ -12,6 +12,7 @@ import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -29,7 +30,11 @@ import java.util.TreeMap;
 public final class LogService {
   public static final MethodTable<LogService> METHODS =
       MethodTable.of(
-          ApiMethod.of(BackupsGrpc.getReadLogMethod(), Scope.CLUSTER, Right.ROOT_READS)
+          ApiMethod.of(
+                  BackupsGrpc.getReadLogMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ROOT_READS)
               .needsReplica((request, _) -> OptionalInt.of(request.getGroup()))
               .unary((service, _, request, reply) -> service.read(request, reply)));
 

@@ -24,6 +24,7 @@ import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -46,19 +47,35 @@ import java.util.function.Consumer;
 public final class RestoreService {
   public static final MethodTable<RestoreService> METHODS =
       MethodTable.of(
-          ApiMethod.of(GroupsGrpc.getBeginRestoreMethod(), Scope.CLUSTER, TenantRestores.TO_BEGIN)
+          ApiMethod.of(
+                  GroupsGrpc.getBeginRestoreMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  TenantRestores.TO_BEGIN)
               .auditGroups((request, _) -> List.of(request.getGroup().getName()))
               .auditTarget((request, _) -> request.getGroup().getSettings().getOwner())
               .unary(RestoreService::begin),
-          ApiMethod.of(GroupsGrpc.getContinueRestoreMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  GroupsGrpc.getContinueRestoreMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
               .needsReplica((request, _) -> OptionalInt.of(request.getId()))
               .unary(RestoreService::load),
-          ApiMethod.of(GroupsGrpc.getFinishRestoreMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  GroupsGrpc.getFinishRestoreMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
               .needsReplica((request, _) -> OptionalInt.of(request.getId()))
               .unary(RestoreService::finish),
-          ApiMethod.of(GroupsGrpc.getCancelRestoreMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
+          ApiMethod.of(
+                  GroupsGrpc.getCancelRestoreMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_DATA,
+                  Right.ADMINISTRATOR)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
               .unary(RestoreService::cancel));
 

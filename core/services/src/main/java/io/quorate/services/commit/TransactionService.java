@@ -24,6 +24,7 @@ import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
@@ -56,6 +57,7 @@ public final class TransactionService {
           ApiMethod.of(
                   TransactionsGrpc.getCommitMethod(),
                   Scope.CLUSTER,
+                  Effect.TRANSACTS,
                   call -> TransactionAccess.toCommit(call.metadata(), call.request()))
               .auditGroups(TransactionAccess::groupsOf)
               .needsReplica((request, numberOf) ->
@@ -65,6 +67,7 @@ public final class TransactionService {
           ApiMethod.of(
                   TransactionsGrpc.getReserveMethod(),
                   Scope.CLUSTER,
+                  Effect.WRITES_DATA,
                   call -> TransactionAccess.toReserve(call.request()))
               .auditGroups(TransactionAccess::groupsOf)
               .needsReplica((request, numberOf) ->

@@ -18,6 +18,7 @@ import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -36,9 +37,17 @@ import org.jspecify.annotations.Nullable;
 public final class UnfinishedTransactions {
   public static final MethodTable<UnfinishedTransactions> METHODS =
       MethodTable.of(
-          ApiMethod.of(TransactionsGrpc.getListMethod(), Scope.CLUSTER, Right.ROOT_READS)
+          ApiMethod.of(
+                  TransactionsGrpc.getListMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.ROOT_READS)
               .unary(UnfinishedTransactions::list),
-          ApiMethod.of(TransactionsGrpc.getResolveMethod(), Scope.CLUSTER, _ -> Demand.ANY_USER)
+          ApiMethod.of(
+                  TransactionsGrpc.getResolveMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_CLUSTER,
+                  _ -> Demand.ANY_USER)
               .auditGroups(TransactionAccess::groupsOf)
               .needsReplica((request, _) -> TransactionAccess.coordinatorOf(request))
               .unary(UnfinishedTransactions::resolve));

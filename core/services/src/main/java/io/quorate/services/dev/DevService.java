@@ -3,6 +3,7 @@ package io.quorate.services.dev;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.DevGrpc;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -16,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class DevService {
   public static final MethodTable<DevService> METHODS =
       MethodTable.of(
-          ApiMethod.of(DevGrpc.getListMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(DevGrpc.getListMethod(), Scope.CLUSTER, Effect.INSPECTS_CLUSTER, Right.ROOT)
               .unary((service, _, _, reply) -> service.answer(reply, _ -> Optional.empty())),
-          ApiMethod.of(DevGrpc.getStopMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(DevGrpc.getStopMethod(), Scope.CLUSTER, Effect.CONTROLS_CLUSTER, Right.ROOT)
               .unary((service, _, node, reply) ->
                   service.answer(reply, it -> it.stop(node.getName()))),
-          ApiMethod.of(DevGrpc.getStartMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(DevGrpc.getStartMethod(), Scope.CLUSTER, Effect.CONTROLS_CLUSTER, Right.ROOT)
               .unary((service, _, node, reply) ->
                   service.answer(reply, it -> it.start(node.getName()))));
 

@@ -17,6 +17,7 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -32,7 +33,11 @@ import java.util.ArrayList;
 public final class GroupListService {
   public static final MethodTable<GroupListService> METHODS =
       MethodTable.of(
-          ApiMethod.of(GroupsGrpc.getListMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
+          ApiMethod.of(
+                  GroupsGrpc.getListMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.OWN_GROUPS)
               .unary(GroupListService::list));
 
   private final ServedGroup served;

@@ -21,6 +21,7 @@ import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -41,16 +42,19 @@ import java.util.function.Consumer;
 public final class GroupService {
   public static final MethodTable<GroupService> METHODS =
       MethodTable.of(
-          ApiMethod.of(GroupsGrpc.getCreateMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  GroupsGrpc.getCreateMethod(), Scope.CLUSTER, Effect.CONTROLS_CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
               .auditTarget((request, _) -> request.getSettings().getOwner())
               .unary(GroupService::create),
-          ApiMethod.of(GroupsGrpc.getDeleteMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  GroupsGrpc.getDeleteMethod(), Scope.CLUSTER, Effect.CONTROLS_DATA, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
               .needsReplica((request, numberOf) ->
                   request.getForce() ? OptionalInt.empty() : numberOf.apply(request.getName()))
               .unary(GroupService::delete),
-          ApiMethod.of(GroupsGrpc.getConfigureMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  GroupsGrpc.getConfigureMethod(), Scope.CLUSTER, Effect.CONTROLS_DATA, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
               .auditTarget((request, _) -> request.getSettings().getOwner())
               .unary(GroupService::configure));

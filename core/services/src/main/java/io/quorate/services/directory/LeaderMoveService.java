@@ -7,6 +7,7 @@ import io.quorate.api.quorate.MoveGroupLeaderResponse;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -19,7 +20,11 @@ import java.util.List;
 public final class LeaderMoveService {
   public static final MethodTable<LeaderMoveService> METHODS =
       MethodTable.of(
-          ApiMethod.of(GroupsGrpc.getMoveLeaderMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  GroupsGrpc.getMoveLeaderMethod(),
+                  Scope.CLUSTER,
+                  Effect.CONTROLS_CLUSTER,
+                  Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
               .needsReplica((request, numberOf) -> numberOf.apply(request.getName()))
               .unary(LeaderMoveService::move));

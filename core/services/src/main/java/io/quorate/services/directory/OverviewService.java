@@ -16,6 +16,7 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Survey;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -29,9 +30,17 @@ import java.util.TreeSet;
 public final class OverviewService {
   public static final MethodTable<OverviewService> METHODS =
       MethodTable.of(
-          ApiMethod.of(GroupsGrpc.getOverviewMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
+          ApiMethod.of(
+                  GroupsGrpc.getOverviewMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.OWN_GROUPS)
               .unary(OverviewService::overview),
-          ApiMethod.of(GroupsGrpc.getActivityMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
+          ApiMethod.of(
+                  GroupsGrpc.getActivityMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.OWN_GROUPS)
               .unary(OverviewService::activity));
 
   private final ServedGroup served;

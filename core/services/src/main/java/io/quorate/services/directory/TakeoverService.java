@@ -8,6 +8,7 @@ import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -23,7 +24,11 @@ import java.util.function.Supplier;
 public final class TakeoverService {
   public static final MethodTable<TakeoverService> METHODS =
       MethodTable.of(
-          ApiMethod.of(EtcdMoveGrpc.getTakeoversMethod(), Scope.CLUSTER, Right.ROOT_READS)
+          ApiMethod.of(
+                  EtcdMoveGrpc.getTakeoversMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.ROOT_READS)
               .withoutLeader()
               .unary(TakeoverService::list));
 

@@ -5,6 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -22,6 +23,7 @@ final class AlarmService {
                   MaintenanceGrpc.getAlarmMethod(),
                   ChangeAlarm::read,
                   Scope.GROUP,
+                  Effect.CONTROLS_CLUSTER,
                   call ->
                       switch (call.request().action()) {
                         case GET -> call.keys().demand();

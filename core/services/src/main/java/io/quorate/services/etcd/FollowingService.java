@@ -11,6 +11,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -26,15 +27,23 @@ import io.quorate.store.etcd.request.Outcome;
 final class FollowingService {
   static final MethodTable<FollowingService> METHODS =
       MethodTable.of(
-          ApiMethod.of(EtcdMoveGrpc.getStateMethod(), Scope.GROUP, Right.ROOT_READS)
+          ApiMethod.of(
+                  EtcdMoveGrpc.getStateMethod(),
+                  Scope.GROUP,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.ROOT_READS)
               .whileFollowing()
               .untimed()
               .unary(FollowingService::state),
-          ApiMethod.of(EtcdMoveGrpc.getChangePhaseMethod(), Scope.GROUP, Right.ROOT)
+          ApiMethod.of(
+                  EtcdMoveGrpc.getChangePhaseMethod(),
+                  Scope.GROUP,
+                  Effect.CONTROLS_DATA,
+                  Right.ROOT)
               .whileFollowing()
               .untimed()
               .unary(FollowingService::changePhase),
-          ApiMethod.of(EtcdMoveGrpc.getFeedMethod(), Scope.GROUP, Right.ROOT)
+          ApiMethod.of(EtcdMoveGrpc.getFeedMethod(), Scope.GROUP, Effect.CONTROLS_DATA, Right.ROOT)
               .whileFollowing()
               .untimed()
               .unary(FollowingService::feed));

@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Fitness;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
@@ -21,7 +22,12 @@ import java.util.function.Function;
 final class InspectService {
   static final MethodTable<InspectService> METHODS =
       MethodTable.of(
-          ApiMethod.of(InspectGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
+          ApiMethod.of(
+                  InspectGrpc.getStatusMethod(),
+                  Reader.UNREAD,
+                  Scope.DIAGNOSTIC,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.USER)
               .withoutLeader()
               .aboutReplica()
               .unary(InspectService::status));

@@ -11,6 +11,7 @@ import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -31,27 +32,52 @@ import java.util.function.Consumer;
 final class KeyValueService {
   static final MethodTable<KeyValueService> METHODS =
       MethodTable.of(
-          ApiMethod.of(KVGrpc.getRangeMethod(), Request.Range::read, Scope.GROUP, Right.KEYS)
+          ApiMethod.of(
+                  KVGrpc.getRangeMethod(),
+                  Request.Range::read,
+                  Scope.GROUP,
+                  Effect.READS_DATA,
+                  Right.KEYS)
               .at("kv/range")
-              .onlyReadsIf(_ -> true)
               .unary(KeyValueService::range),
           ApiMethod.of(
-                  EtcdMoveGrpc.getRangeMethod(), Request.Range::read, Scope.GROUP, Right.ROOT_READS)
+                  EtcdMoveGrpc.getRangeMethod(),
+                  Request.Range::read,
+                  Scope.GROUP,
+                  Effect.INSPECTS_DATA,
+                  Right.ROOT_READS)
               .whileFollowing()
-              .onlyReadsIf(_ -> true)
               .unary(KeyValueService::range),
-          ApiMethod.of(KVGrpc.getPutMethod(), Request.Put::read, Scope.GROUP, Right.KEYS)
+          ApiMethod.of(
+                  KVGrpc.getPutMethod(),
+                  Request.Put::read,
+                  Scope.GROUP,
+                  Effect.WRITES_DATA,
+                  Right.KEYS)
               .at("kv/put")
               .unaryWithBytes(KeyValueService::put),
           ApiMethod.of(
-                  KVGrpc.getDeleteRangeMethod(), Request.DeleteRange::read, Scope.GROUP, Right.KEYS)
+                  KVGrpc.getDeleteRangeMethod(),
+                  Request.DeleteRange::read,
+                  Scope.GROUP,
+                  Effect.WRITES_DATA,
+                  Right.KEYS)
               .at("kv/deleterange")
               .unaryWithBytes(KeyValueService::deleteRange),
-          ApiMethod.of(KVGrpc.getTxnMethod(), Request.Txn::read, Scope.GROUP, Right.KEYS)
+          ApiMethod.of(
+                  KVGrpc.getTxnMethod(),
+                  Request.Txn::read,
+                  Scope.GROUP,
+                  Effect.TRANSACTS,
+                  Right.KEYS)
               .at("kv/txn")
-              .onlyReadsIf(Request.Txn::isReadOnly)
               .unaryWithBytes(KeyValueService::txn),
-          ApiMethod.of(KVGrpc.getCompactMethod(), Request.Compact::read, Scope.GROUP, Right.OWNER)
+          ApiMethod.of(
+                  KVGrpc.getCompactMethod(),
+                  Request.Compact::read,
+                  Scope.GROUP,
+                  Effect.WRITES_DATA,
+                  Right.OWNER)
               .at("kv/compaction")
               .untimedIf(Request.Compact::physical)
               .unaryWithBytes(KeyValueService::compact));

@@ -17,6 +17,7 @@ import io.quorate.services.groups.ReplicatedMemory.Kind;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
@@ -41,27 +42,39 @@ final class LeaseService {
                   LeaseGrpc.getLeaseGrantMethod(),
                   Request.LeaseGrant::read,
                   Scope.GROUP,
+                  Effect.WRITES_DATA,
                   Right.NEW_LEASE)
               .at("lease/grant")
               .unary(LeaseService::grant),
-          ApiMethod.of(SessionsGrpc.getOpenMethod(), Scope.GROUP, Right.NEW_LEASE)
+          ApiMethod.of(
+                  SessionsGrpc.getOpenMethod(), Scope.GROUP, Effect.WRITES_DATA, Right.NEW_LEASE)
               .unary(LeaseService::openSession),
           ApiMethod.of(
                   LeaseGrpc.getLeaseRevokeMethod(),
                   Request.LeaseRevoke::read,
                   Scope.GROUP,
+                  Effect.WRITES_DATA,
                   Right.USER)
               .at("lease/revoke", "kv/lease/revoke")
               .unaryWithBytes(LeaseService::revoke),
-          ApiMethod.of(LeaseGrpc.getLeaseTimeToLiveMethod(), Scope.GROUP, Right.FILTERED)
+          ApiMethod.of(
+                  LeaseGrpc.getLeaseTimeToLiveMethod(),
+                  Scope.GROUP,
+                  Effect.READS_DATA,
+                  Right.FILTERED)
               .at("lease/timetolive", "kv/lease/timetolive")
               .unary(LeaseService::timeToLive),
-          ApiMethod.of(LeaseGrpc.getLeaseLeasesMethod(), Reader.UNREAD, Scope.GROUP, Right.FILTERED)
+          ApiMethod.of(
+                  LeaseGrpc.getLeaseLeasesMethod(),
+                  Reader.UNREAD,
+                  Scope.GROUP,
+                  Effect.READS_DATA,
+                  Right.FILTERED)
               .at("lease/leases", "kv/lease/leases")
               .unary(LeaseService::leases),
-          ApiMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), Scope.GROUP, Right.USER)
+          ApiMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), Scope.GROUP, Effect.RENEWS, Right.USER)
               .at("lease/keepalive")
-              .renewing()
+              .limitingItself()
               .stream(Right.ToOpen.USER, LeaseService::keepAlive));
 
   private static final long NANOS = 1_000_000_000;

@@ -10,6 +10,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
@@ -25,35 +26,59 @@ final class MaintenanceService {
   static final MethodTable<MaintenanceService> METHODS =
       MethodTable.of(
           ApiMethod.of(
-                  MaintenanceGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
+                  MaintenanceGrpc.getStatusMethod(),
+                  Reader.UNREAD,
+                  Scope.DIAGNOSTIC,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.USER)
               .at("maintenance/status")
               .aboutReplicaUnlessAtHome()
               .unary(MaintenanceService::status),
-          ApiMethod.of(MaintenanceGrpc.getHashKVMethod(), Scope.GROUP, Right.OWNER_READS)
+          ApiMethod.of(
+                  MaintenanceGrpc.getHashKVMethod(),
+                  Scope.GROUP,
+                  Effect.INSPECTS_DATA,
+                  Right.OWNER_READS)
               .at("maintenance/hashkv")
               .aboutReplica()
               .untimed()
               .whileFollowing()
               .unary(MaintenanceService::hashKv),
           ApiMethod.of(
-                  MaintenanceGrpc.getHashMethod(), Reader.UNREAD, Scope.GROUP, Right.OWNER_READS)
+                  MaintenanceGrpc.getHashMethod(),
+                  Reader.UNREAD,
+                  Scope.GROUP,
+                  Effect.INSPECTS_DATA,
+                  Right.OWNER_READS)
               .at("maintenance/hash")
               .aboutReplica()
               .untimed()
               .whileFollowing()
               .unary(MaintenanceService::hash),
           ApiMethod.of(
-                  MaintenanceGrpc.getDefragmentMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT)
+                  MaintenanceGrpc.getDefragmentMethod(),
+                  Reader.UNREAD,
+                  Scope.GROUP,
+                  Effect.CONTROLS_CLUSTER,
+                  Right.ROOT)
               .at("maintenance/defragment")
               .aboutReplica()
               .untimed()
               .whileFollowing()
               .unary(MaintenanceService::defragment),
-          ApiMethod.of(MaintenanceGrpc.getDowngradeMethod(), Scope.GROUP, Right.ROOT)
+          ApiMethod.of(
+                  MaintenanceGrpc.getDowngradeMethod(),
+                  Scope.GROUP,
+                  Effect.CONTROLS_CLUSTER,
+                  Right.ROOT)
               .at("maintenance/downgrade")
               .withoutLeader()
               .unary((_, _, request, reply) -> Downgrade.refuse(request, reply)),
-          ApiMethod.of(MaintenanceGrpc.getMoveLeaderMethod(), Scope.GROUP, Right.ROOT)
+          ApiMethod.of(
+                  MaintenanceGrpc.getMoveLeaderMethod(),
+                  Scope.GROUP,
+                  Effect.CONTROLS_CLUSTER,
+                  Right.ROOT)
               .at("maintenance/transfer-leadership")
               .untimed()
               .whileFollowing()

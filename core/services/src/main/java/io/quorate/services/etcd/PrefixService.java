@@ -8,6 +8,7 @@ import io.quorate.api.quorate.PrefixesRequest;
 import io.quorate.api.quorate.PrefixesResponse;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -22,7 +23,11 @@ import io.quorate.store.storage.space.PrefixTally;
 public final class PrefixService {
   static final MethodTable<PrefixService> METHODS =
       MethodTable.of(
-          ApiMethod.of(InspectGrpc.getPrefixesMethod(), Scope.GROUP, Right.OWNER_READS)
+          ApiMethod.of(
+                  InspectGrpc.getPrefixesMethod(),
+                  Scope.GROUP,
+                  Effect.INSPECTS_DATA,
+                  Right.OWNER_READS)
               .untimed()
               .whileFollowing()
               .unary(PrefixService::measure));

@@ -11,6 +11,7 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -33,7 +34,12 @@ import org.jspecify.annotations.Nullable;
 final class RangeStreamService {
   static final MethodTable<RangeStreamService> METHODS =
       MethodTable.of(
-          ApiMethod.of(KVGrpc.getRangeStreamMethod(), Request.Range::read, Scope.GROUP, Right.KEYS)
+          ApiMethod.of(
+              KVGrpc.getRangeStreamMethod(),
+              Request.Range::read,
+              Scope.GROUP,
+              Effect.READS_DATA,
+              Right.KEYS)
               .stream(Right.ToOpen.USER, RangeStreamService::open));
 
   private static final int FIRST_KEYS = 10;

@@ -8,6 +8,7 @@ import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.LeaderlessStreams;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
@@ -28,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotService {
   static final MethodTable<SnapshotService> METHODS =
       MethodTable.of(
-          ApiMethod.of(MaintenanceGrpc.getSnapshotMethod(), Scope.GROUP, Right.OWNER_READS)
+          ApiMethod.of(
+              MaintenanceGrpc.getSnapshotMethod(),
+              Scope.GROUP,
+              Effect.CONTROLS_DATA,
+              Right.OWNER_READS)
               .at("maintenance/snapshot")
               .stream(Right.ToOpen.OWNER, SnapshotService::open));
 

@@ -7,6 +7,7 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
@@ -24,7 +25,10 @@ final class WatchService {
   static final MethodTable<WatchService> METHODS =
       MethodTable.of(
           ApiMethod.of(
-              WatchGrpc.getWatchMethod(), Scope.GROUP, call -> toWatch(call.keys(), call.request()))
+              WatchGrpc.getWatchMethod(),
+              Scope.GROUP,
+              Effect.READS_DATA,
+              call -> toWatch(call.keys(), call.request()))
               .at("watch")
               .stream(WatchService::toOpen, WatchService::open));
 

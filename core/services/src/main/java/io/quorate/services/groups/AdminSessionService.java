@@ -9,6 +9,7 @@ import io.quorate.node.Node;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
@@ -30,6 +31,7 @@ public record AdminSessionService(GroupRegistry groups) {
           ApiMethod.of(
                   SessionsGrpc.getOpenAdminMethod(),
                   Scope.CLUSTER,
+                  Effect.CONTROLS_CLUSTER,
                   call -> toChange(call.request().getGroup()))
               .auditGroups((request, _) -> List.of(shown(request.getGroup())))
               .needsReplica((request, numberOf) -> needed(request.getGroup(), numberOf))
@@ -37,6 +39,7 @@ public record AdminSessionService(GroupRegistry groups) {
           ApiMethod.of(
                   SessionsGrpc.getSettleAdminMethod(),
                   Scope.CLUSTER,
+                  Effect.CONTROLS_CLUSTER,
                   call -> toChange(call.request().getGroup()))
               .auditGroups((request, _) -> List.of(shown(request.getGroup())))
               .needsReplica((request, numberOf) -> needed(request.getGroup(), numberOf))

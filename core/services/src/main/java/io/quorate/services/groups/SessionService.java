@@ -11,6 +11,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -33,9 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class SessionService {
   public static final MethodTable<SessionService> METHODS =
       MethodTable.of(
-          ApiMethod.of(SessionsGrpc.getSettleMethod(), Scope.GROUP, Right.USER)
+          ApiMethod.of(
+                  SessionsGrpc.getSettleMethod(), Scope.GROUP, Effect.CONTROLS_DATA, Right.USER)
               .unary(SessionService::settle),
-          ApiMethod.of(SessionsGrpc.getAcknowledgeMethod(), Scope.GROUP, Right.USER)
+          ApiMethod.of(SessionsGrpc.getAcknowledgeMethod(), Scope.GROUP, Effect.RENEWS, Right.USER)
               .unary(SessionService::acknowledge));
 
   private final ServedGroup served;

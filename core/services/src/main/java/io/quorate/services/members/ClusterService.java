@@ -15,6 +15,7 @@ import io.quorate.api.MemberUpdateResponse;
 import io.quorate.api.errors.Failure;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -31,26 +32,40 @@ import org.jspecify.annotations.Nullable;
 final class ClusterService {
   static final MethodTable<ClusterService> METHODS =
       MethodTable.of(
-          ApiMethod.of(ClusterGrpc.getMemberListMethod(), Scope.GROUP, Right.USER)
+          ApiMethod.of(
+                  ClusterGrpc.getMemberListMethod(),
+                  Scope.GROUP,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.USER)
               .at("cluster/member/list")
               .whileFollowing()
               .unary(ClusterService::list),
-          ApiMethod.of(ClusterGrpc.getMemberAddMethod(), Scope.GROUP, Right.ROOT)
+          ApiMethod.of(
+                  ClusterGrpc.getMemberAddMethod(), Scope.GROUP, Effect.ADMITS_NODE, Right.ROOT)
               .at("cluster/member/add")
               .untimed()
               .whileFollowing()
               .unary(ClusterService::add),
-          ApiMethod.of(ClusterGrpc.getMemberPromoteMethod(), Scope.GROUP, Right.ROOT)
+          ApiMethod.of(
+                  ClusterGrpc.getMemberPromoteMethod(),
+                  Scope.GROUP,
+                  Effect.CONTROLS_CLUSTER,
+                  Right.ROOT)
               .at("cluster/member/promote")
               .untimed()
               .whileFollowing()
               .unary(ClusterService::promote),
-          ApiMethod.of(ClusterGrpc.getMemberRemoveMethod(), Scope.GROUP, Right.ROOT)
+          ApiMethod.of(
+                  ClusterGrpc.getMemberRemoveMethod(),
+                  Scope.GROUP,
+                  Effect.CONTROLS_CLUSTER,
+                  Right.ROOT)
               .at("cluster/member/remove")
               .untimed()
               .whileFollowing()
               .unary(ClusterService::remove),
-          ApiMethod.of(ClusterGrpc.getMemberUpdateMethod(), Scope.GROUP, Right.ROOT)
+          ApiMethod.of(
+                  ClusterGrpc.getMemberUpdateMethod(), Scope.GROUP, Effect.ADMITS_NODE, Right.ROOT)
               .at("cluster/member/update")
               .untimed()
               .whileFollowing()

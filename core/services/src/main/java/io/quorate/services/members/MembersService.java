@@ -19,6 +19,7 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.placement.Reason;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -38,11 +39,17 @@ import org.jspecify.annotations.Nullable;
 final class MembersService {
   static final MethodTable<MembersService> METHODS =
       MethodTable.of(
-          ApiMethod.of(MembersGrpc.getReplaceMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  MembersGrpc.getReplaceMethod(), Scope.CLUSTER, Effect.CONTROLS_DATA, Right.ROOT)
               .unary(MembersService::replace),
-          ApiMethod.of(MembersGrpc.getChangesMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  MembersGrpc.getChangesMethod(),
+                  Scope.CLUSTER,
+                  Effect.INSPECTS_CLUSTER,
+                  Right.ROOT)
               .unary(MembersService::changes),
-          ApiMethod.of(MembersGrpc.getDrainMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  MembersGrpc.getDrainMethod(), Scope.CLUSTER, Effect.CONTROLS_CLUSTER, Right.ROOT)
               .unary(MembersService::drain));
 
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -8,6 +8,7 @@ import io.quorate.api.quorate.RetireResponse;
 import io.quorate.node.peers.Retirement;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -21,7 +22,8 @@ import java.util.ArrayList;
 record RetireService(ServedGroup served) {
   static final MethodTable<RetireService> METHODS =
       MethodTable.of(
-          ApiMethod.of(MembersGrpc.getRetireMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  MembersGrpc.getRetireMethod(), Scope.CLUSTER, Effect.CONTROLS_CLUSTER, Right.ROOT)
               .unary(RetireService::retire));
 
   private void retire(Rpc.Metadata metadata, RetireRequest request, Rpc.Reply reply) {

@@ -11,6 +11,7 @@ import io.quorate.node.Node;
 import io.quorate.node.settings.Protocols;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -26,7 +27,8 @@ import java.util.function.BooleanSupplier;
 final class SwitchService {
   static final MethodTable<SwitchService> METHODS =
       MethodTable.of(
-          ApiMethod.of(GroupsGrpc.getSwitchMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  GroupsGrpc.getSwitchMethod(), Scope.CLUSTER, Effect.CONTROLS_CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
               .unary(SwitchService::call));
 

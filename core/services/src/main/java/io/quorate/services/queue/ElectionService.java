@@ -19,6 +19,7 @@ import io.quorate.services.groups.LeaderlessStreams;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
@@ -36,6 +37,7 @@ final class ElectionService {
           ApiMethod.of(
                   ElectionGrpc.getCampaignMethod(),
                   Scope.GROUP,
+                  Effect.WRITES_DATA,
                   call -> OwnerQueue.toEnter(call.keys(), call.request().getName()))
               .at("election/campaign")
               .untimed()
@@ -43,24 +45,28 @@ final class ElectionService {
           ApiMethod.of(
                   ElectionGrpc.getProclaimMethod(),
                   Scope.GROUP,
+                  Effect.WRITES_DATA,
                   call -> toLead(call.keys(), call.request().getLeader()))
               .at("election/proclaim")
               .unary(ElectionService::proclaim),
           ApiMethod.of(
                   ElectionGrpc.getResignMethod(),
                   Scope.GROUP,
+                  Effect.WRITES_DATA,
                   call -> toLead(call.keys(), call.request().getLeader()))
               .at("election/resign")
               .unary(ElectionService::resign),
           ApiMethod.of(
                   ElectionGrpc.getLeaderMethod(),
                   Scope.GROUP,
+                  Effect.READS_DATA,
                   call -> toObserve(call.keys(), call.request()))
               .at("election/leader")
               .unary(ElectionService::leader),
           ApiMethod.of(
               ElectionGrpc.getObserveMethod(),
               Scope.GROUP,
+              Effect.READS_DATA,
               call -> toObserve(call.keys(), call.request()))
               .at("election/observe")
               .stream(Right.ToOpen.USER, ElectionService::observe));

@@ -8,6 +8,7 @@ import io.quorate.api.lock.LockResponse;
 import io.quorate.api.lock.UnlockRequest;
 import io.quorate.api.lock.UnlockResponse;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
@@ -20,6 +21,7 @@ final class LockService {
           ApiMethod.of(
                   LockGrpc.getLockMethod(),
                   Scope.GROUP,
+                  Effect.WRITES_DATA,
                   call -> OwnerQueue.toEnter(call.keys(), call.request().getName()))
               .at("lock/lock")
               .untimed()
@@ -27,6 +29,7 @@ final class LockService {
           ApiMethod.of(
                   LockGrpc.getUnlockMethod(),
                   Scope.GROUP,
+                  Effect.WRITES_DATA,
                   call -> call.keys().write(KeyUses.key(call.request().getKey())).demand())
               .at("lock/unlock")
               .unary(LockService::unlock));

@@ -17,6 +17,7 @@ import io.quorate.base.Bytes;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
@@ -39,12 +40,14 @@ final class QueueService {
           ApiMethod.of(
                   QueuesGrpc.getEnterMethod(),
                   Scope.GROUP,
+                  Effect.WRITES_DATA,
                   call -> toEnter(call.keys(), call.request()))
               .untimed()
               .unary(QueueService::enter),
           ApiMethod.of(
                   QueuesGrpc.getAwaitMethod(),
                   Scope.GROUP,
+                  Effect.READS_DATA,
                   call -> toAwait(call.keys(), call.request()))
               .untimed()
               .unary(QueueService::await));

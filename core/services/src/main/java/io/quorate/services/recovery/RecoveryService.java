@@ -11,6 +11,7 @@ import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
@@ -28,7 +29,8 @@ import java.util.function.Supplier;
 public final class RecoveryService {
   public static final MethodTable<RecoveryService> METHODS =
       MethodTable.of(
-          ApiMethod.of(GroupsGrpc.getRecoverMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(
+                  GroupsGrpc.getRecoverMethod(), Scope.CLUSTER, Effect.CONTROLS_DATA, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
               .unary(RecoveryService::recover));
 

@@ -16,15 +16,16 @@ import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The declaration of a method of the client API. The authorizer, the routing, the audit log and
-/// the JSON gateway know a method only through it.
+/// The declaration of a method of the client API. The stages of a call, the audit log and the JSON
+/// gateway know a method only through it.
 ///
-/// A declaration begins with a descriptor, a scope and a right, and ends with a handler:
+/// A declaration begins with a descriptor, a scope, an effect and a right, and ends with a handler:
 ///
 /// ```
-/// ApiMethod.of(LockGrpc.getUnlockMethod(), Scope.GROUP, call -> ...)
+/// ApiMethod.of(LockGrpc.getUnlockMethod(), Scope.GROUP, Effect.WRITES_DATA, call -> ...)
 ///     .at("lock/unlock")
 ///     .unary(LockService::unlock)
 /// ```
@@ -58,6 +59,7 @@ public final class ApiMethod<Q> {
   private final MethodDescriptor<?, ?> descriptor;
   private final Reader<Q> reader;
   private final Scope scope;
+  private final Effect effect;
   private final Right<? super Q> right;
   private Right.@Nullable ToOpen toOpen;
   private List<String> paths = List.of();
@@ -65,16 +67,19 @@ public final class ApiMethod<Q> {
   private boolean servesWhileFollowing;
   private Predicate<Rpc.Metadata> isAboutReplica = _ -> false;
   private boolean isTimed;
-  private boolean isRenewal;
   private boolean limitsItself;
   private @Nullable Predicate<Q> waits;
-  private @Nullable Predicate<Q> onlyReads;
   private @Nullable Needs<Q> needs;
   private @Nullable BiFunction<Q, Policy, String> target;
   private @Nullable BiFunction<Q, GroupDirectory, List<String>> groups;
 
   private ApiMethod(
-      MethodDescriptor<?, ?> descriptor, Reader<Q> reader, Scope scope, Right<? super Q> right) {
+      MethodDescriptor<?, ?> descriptor,
+      Reader<Q> reader,
+      Scope scope,
+      Effect effect,
+      Right<? super Q> right) {
+    this.effect = effect;
     this.descriptor = descriptor;
     this.reader = reader;
     this.scope = scope;
@@ -85,18 +90,22 @@ public final class ApiMethod<Q> {
 
   /// Begins to declare a method whose requests are decoded by their generated protobuf class.
   public static <Q extends MessageLite> ApiMethod<Q> of(
-      MethodDescriptor<Q, ?> descriptor, Scope scope, Right<? super Q> right) {
+      MethodDescriptor<Q, ?> descriptor, Scope scope, Effect effect, Right<? super Q> right) {
     var type = (MethodDescriptor.PrototypeMarshaller<Q>) descriptor.getRequestMarshaller();
     var parser = Objects.requireNonNull(type.getMessagePrototype()).getParserForType();
     Reader<Q> reader = bytes -> type.getMessageClass().cast(parser.parseFrom(bytes.asByteBuffer()));
-    return of(descriptor, reader, scope, right);
+    return of(descriptor, reader, scope, effect, right);
   }
 
   /// Begins to declare a method that decodes its requests with a reader of its own, such as one
   /// that copies no keys and values.
   public static <Q> ApiMethod<Q> of(
-      MethodDescriptor<?, ?> descriptor, Reader<Q> reader, Scope scope, Right<? super Q> right) {
-    return new ApiMethod<>(descriptor, reader, scope, right);
+      MethodDescriptor<?, ?> descriptor,
+      Reader<Q> reader,
+      Scope scope,
+      Effect effect,
+      Right<? super Q> right) {
+    return new ApiMethod<>(descriptor, reader, scope, effect, right);
   }
 
   /// Sets etcd's JSON paths, below `/v3/`. The paths of Quorate's own methods follow from their
@@ -143,23 +152,10 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Declares that the requests of the stream keep leases alive, so they go first at the [Gate].
-  public ApiMethod<Q> renewing() {
-    isRenewal = true;
-    return limitingItself();
-  }
-
   /// Lets the stream continue while its caller's account has no memory left. This is for streams
   /// whose responses are small, or whose service asks for memory itself.
   public ApiMethod<Q> limitingItself() {
     limitsItself = true;
-    return this;
-  }
-
-  /// Declares the requests that change nothing. If such a request finds no memory for its response,
-  /// it waits and runs again, instead of failing.
-  public ApiMethod<Q> onlyReadsIf(Predicate<Q> changesNothing) {
-    onlyReads = changesNothing;
     return this;
   }
 
@@ -293,9 +289,8 @@ public final class ApiMethod<Q> {
     return isTimed;
   }
 
-  /// Whether the requests of the stream keep leases alive. See [#renewing].
-  public boolean isRenewal() {
-    return isRenewal;
+  public Effect effect() {
+    return effect;
   }
 
   /// Whether the stream may continue while its caller's account has no memory left. See
@@ -306,20 +301,20 @@ public final class ApiMethod<Q> {
 
   /// Whether a request waits by design, so that its call does not count as slow. See [#untimedIf].
   public boolean waitsByDesign(Bytes bytes) {
-    return matches(waits, bytes);
-  }
-
-  /// Whether a request changes nothing, so that it may run again. See [#onlyReadsIf].
-  public boolean onlyReads(Bytes bytes) {
-    return matches(onlyReads, bytes);
-  }
-
-  private boolean matches(@Nullable Predicate<Q> condition, Bytes bytes) {
-    if (condition == null) {
+    if (waits == null) {
       return false;
     }
     var request = decoded(bytes);
-    return request != null && condition.test(request);
+    return request != null && waits.test(request);
+  }
+
+  /// Whether a request changes nothing.
+  ///
+  /// @param demand gives the keys of the request, and is asked only for a transaction
+  public boolean onlyReads(Supplier<Demand> demand) {
+    return effect.isRead()
+        || (effect == Effect.TRANSACTS
+            && demand.get().uses().stream().allMatch(use -> use.written().isEmpty()));
   }
 
   /// Whether all requests of this method need an authenticated user.

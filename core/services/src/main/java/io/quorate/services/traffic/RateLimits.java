@@ -7,6 +7,7 @@ import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
@@ -22,21 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// Applies the rate limits ([Rates]) of all groups. Only the node that serves a call counts it
 /// against the limits.
 public final class RateLimits {
-  /// The name prefixes of the methods that are rate-limited, which are those that use a group's
-  /// data. The methods of operators are not limited, so that operators can always inspect a group
-  /// and lift its limits.
-  private static final List<String> LIMITED =
-      List.of(
-          "etcdserverpb.KV/",
-          "etcdserverpb.Watch/",
-          "etcdserverpb.Lease/",
-          "v3lockpb.",
-          "v3electionpb.",
-          "quorate.v1.Queues/",
-          "quorate.v1.Sessions/Open",
-          "quorate.v1.Transactions/Commit",
-          "quorate.v1.Transactions/Reserve");
-
   private final Node<?> node;
   private final Supplier<GroupDirectory> directory;
   private final int maxTxnOps;
@@ -53,7 +39,7 @@ public final class RateLimits {
   }
 
   public static boolean applyTo(ApiMethod<?> method) {
-    return !method.isRenewal() && LIMITED.stream().anyMatch(method.name()::startsWith);
+    return method.effect().isRated() && method.effect() != Effect.SERVES_TREE;
   }
 
   /// Returns the rate limit of the group with this name; null if it has none.

@@ -16,6 +16,7 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.NodeMethod;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
@@ -36,6 +37,7 @@ public final class TopService {
           ApiMethod.of(
                   GroupsGrpc.getTopMethod(),
                   Scope.CLUSTER,
+                  Effect.INSPECTS_DATA,
                   _ -> Demand.ofUser(User::isAdministrator).repeated())
               .unary(TopService::top));
 

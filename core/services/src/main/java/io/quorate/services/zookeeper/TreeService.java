@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Effect;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
@@ -50,7 +51,12 @@ public final class TreeService {
 
   public static final MethodTable<TreeService> METHODS =
       MethodTable.of(
-          ApiMethod.of(CONNECT, Reader.UNREAD, Scope.GROUP, call -> demand(call.metadata()))
+          ApiMethod.of(
+              CONNECT,
+              Reader.UNREAD,
+              Scope.GROUP,
+              Effect.SERVES_TREE,
+              call -> demand(call.metadata()))
               .limitingItself()
               .timed()
               .stream(TreeService::demand, TreeService::open));
