@@ -130,23 +130,23 @@ groups:
       - alert: QuorateQuotaNearlyUsed
         expr: >-
           etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*quorate.*"}
-          / etcd_server_quota_backend_bytes{job=~".*quorate.*"} > 0.8
+          / etcd_server_quota_backend_bytes{job=~".*quorate.*"} > 0.9
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: The group default uses {{ $value | humanizePercentage }} of its quota on {{ $labels.instance }}.
-          description: Compact its history, or raise --quota-backend-bytes.
+          description: Delete keys and compact its history, or raise --quota-backend-bytes.
 
       - alert: QuorateGroupQuotaNearlyUsed
         expr: >-
           max by (job, group) (
           quorate_group_size_in_use_bytes{job=~".*quorate.*", group!="default"}
-          / quorate_group_quota_bytes{job=~".*quorate.*"}) > 0.8
+          / quorate_group_quota_bytes{job=~".*quorate.*"}) > 0.9
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: The group {{ $labels.group }} uses {{ $value | humanizePercentage }} of its quota.
-          description: Compact its history, or raise its quota with quorate group set.
+          description: Delete keys and compact its history, or raise its quota with quorate group set.
 
       - alert: QuorateFileLimitNearlyUsed
         expr: process_open_fds{job=~".*quorate.*"} / process_max_fds{job=~".*quorate.*"} > 0.8

@@ -340,11 +340,11 @@ tests:
     interval: 1m
     input_series:
       - series: etcd_mvcc_db_total_size_in_use_in_bytes{job="quorate", instance="n1"}
-        values: 85x20
+        values: 95x20
       - series: etcd_server_quota_backend_bytes{job="quorate", instance="n1"}
         values: 100x20
       - series: etcd_mvcc_db_total_size_in_use_in_bytes{job="quorate", instance="n2"}
-        values: 79x20
+        values: 88x20
       - series: etcd_server_quota_backend_bytes{job="quorate", instance="n2"}
         values: 100x20
     alert_rule_test:
@@ -354,18 +354,18 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, instance: n1, severity: warning}
             exp_annotations:
-              summary: The group default uses 85% of its quota on n1.
-              description: Compact its history, or raise --quota-backend-bytes.
+              summary: The group default uses 95% of its quota on n1.
+              description: Delete keys and compact its history, or raise --quota-backend-bytes.
 
   - name: one group is nearly full
     interval: 1m
     input_series:
       - series: quorate_group_size_in_use_bytes{job="quorate", instance="n1", group="blog"}
-        values: 85x20
+        values: 95x20
       - series: quorate_group_quota_bytes{job="quorate", instance="n1", group="blog"}
         values: 100x20
       - series: quorate_group_size_in_use_bytes{job="quorate", instance="n1", group="shop"}
-        values: 79x20
+        values: 88x20
       - series: quorate_group_quota_bytes{job="quorate", instance="n1", group="shop"}
         values: 100x20
     alert_rule_test:
@@ -375,8 +375,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, group: blog, severity: warning}
             exp_annotations:
-              summary: The group blog uses 85% of its quota.
-              description: Compact its history, or raise its quota with quorate group set.
+              summary: The group blog uses 95% of its quota.
+              description: Delete keys and compact its history, or raise its quota with quorate group set.
 
   - name: one node has many open files
     interval: 1m

@@ -72,6 +72,7 @@ final class GroupSettings {
 
   private static Retention retention(AutoCompaction compaction) {
     return switch (compaction) {
+      case AutoCompaction.Auto _ -> Retention.OF_NODE;
       case AutoCompaction.Off _ -> Retention.EVERYTHING;
       case AutoCompaction.Periodic(var time) -> new Retention.Time(time.toNanos());
       case AutoCompaction.Revisions(long count) -> new Retention.Revisions(count);

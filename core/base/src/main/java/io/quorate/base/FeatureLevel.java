@@ -94,7 +94,10 @@ public enum FeatureLevel {
   NUMBERED_CHANGES(27),
 
   /// From this level on, the cluster remembers revoked certificates and the names of deleted users.
-  REVOCATIONS(28);
+  REVOCATIONS(28),
+
+  /// From this level on, a group may keep as much history as fits into its quota.
+  FITTING_HISTORY(29);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

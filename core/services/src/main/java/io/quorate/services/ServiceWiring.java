@@ -419,7 +419,7 @@ public final class ServiceWiring {
             node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {})
         .addTo(tasks);
     followLimits(services);
-    group.onProgress(services.quota()::chargeDeletes);
+    services.quota().addTo(tasks);
     if (group.number() != Node.DEFAULT_GROUP) {
       new MachineCompactor(group, store).addTo(tasks);
     }
@@ -440,8 +440,13 @@ public final class ServiceWiring {
         own -> {
           boolean isTree = store.kind() == GroupKind.TREE;
           var limits = own.effective(isTree, settings.limits());
-          services.quota().setCompactsEarly(isTree && own.retention() instanceof Retention.OfNode);
-          services.quota().setLimit(limits.quotaBytes());
+          services
+              .quota()
+              .set(
+                  limits.quotaBytes(),
+                  limits.retention() instanceof Retention.Fitting
+                      || (isTree && own.retention() instanceof Retention.LeftToNode),
+                  isTree || !(limits.retention() instanceof Retention.Everything));
           compactor.retain(limits.retention());
         };
     registry.followLimits(services.number(), follow);

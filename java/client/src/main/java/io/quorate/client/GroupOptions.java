@@ -134,7 +134,16 @@ public final class GroupOptions {
     return with(settings.toBuilder().setRetentionRevisions(count));
   }
 
-  /// Makes the group compact its history according to the command-line flags of each node.
+  /// Sets what happens near the quota if neither the group nor the nodes' flags set a retention.
+  ///
+  /// @param fits true to compact the oldest history, as a new group does; false to keep all history
+  ///   and refuse writes, as etcd does
+  public GroupOptions fitHistory(boolean fits) {
+    return with(settings.toBuilder().setFitsHistory(fits));
+  }
+
+  /// Makes the group compact its history according to the command-line flags of each node. If they
+  /// set no retention, the group keeps as much history as fits into its quota.
   public GroupOptions retainByFlags() {
     return with(settings.toBuilder().setRetentionMillis(-1));
   }

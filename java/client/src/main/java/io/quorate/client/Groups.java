@@ -16,6 +16,7 @@ import io.quorate.client.core.View;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -251,6 +252,15 @@ public final class Groups {
             new QuotaStatus(
                 each.getName(), each.getSizeInUse(), each.getSettings().getQuotaBytes()))
         .toList();
+  }
+
+  /// Returns the names of the groups that keep as much history as fits into their quota: see
+  /// [GroupOptions#fitHistory]. Like [#listSerializable], this needs no quorum.
+  public Set<String> fittingHistory() {
+    return knownToNode().getGroupsList().stream()
+        .filter(each -> each.getSettings().getFitsHistory())
+        .map(each -> each.getName())
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /// Returns the zones of the groups that name any, by the name of the group.

@@ -5,6 +5,9 @@ import java.util.Locale;
 
 /// The setting for automatic compaction (etcd-F13).
 public sealed interface AutoCompaction {
+  /// No retention: new groups keep as much history as fits into their quota, and others keep all.
+  record Auto() implements AutoCompaction {}
+
   /// No automatic compaction.
   record Off() implements AutoCompaction {}
 
@@ -37,6 +40,9 @@ public sealed interface AutoCompaction {
   ///
   /// @throws UsageException if the retention does not fit the mode
   static AutoCompaction parse(Mode mode, String retention) {
+    if (retention.equalsIgnoreCase("auto")) {
+      return new Auto();
+    }
     return switch (mode) {
       case PERIODIC -> {
         var time = time(retention);

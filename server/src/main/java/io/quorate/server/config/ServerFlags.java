@@ -259,10 +259,11 @@ final class ServerFlags {
           .help("whether the retention is a time or a number of revisions");
   static final Flag<String> AUTO_COMPACTION_RETENTION =
       flag("auto-compaction-retention", text("TIME|N", Notation.NUMBER))
-          .byDefault("0")
+          .byDefault("auto")
           .help(
               "history to keep: a duration such as 30m, a number of hours, or a number of"
-                  + " revisions; 0: everything until a client compacts");
+                  + " revisions; 0: everything until a client compacts; auto: what fits into the"
+                  + " quota, but everything in groups from etcd or from before 0.10.0");
   static final Flag<Duration> CORRUPT_CHECK_TIME =
       flag("corrupt-check-time", DURATION.parsedBy(ServerFlags::neverOrSeconds))
           .byDefault("1h")

@@ -19,7 +19,7 @@ const NOTABLE_LAG = 5000;
 const SILENT_MOVE_MILLIS = 30_000;
 
 /** A group or a disk that is fuller than this fraction gets a warning. */
-const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
+const NEARLY_FULL = { quota: 0.9, disk: 0.95 };
 
 export const REGAIN_QUORUM = 'Start the nodes that are down, or repair the network. If their data are lost, see'
   + ' "A lost quorum" in docs/operations/recovery.md.';
@@ -57,7 +57,7 @@ function ofAlarms(overview, { name, alarms = [], revision = '0', tree }) {
       return {
         level: 'bad',
         what: `The tree ${name} has reached its storage quota on ${node}, and cannot grow.`,
-        remedy: 'Delete znodes, or raise the quota. The alarm ends by itself below three quarters of the quota.',
+        remedy: 'Delete znodes, or raise the quota. The alarm ends by itself below 95% of the quota.',
         fullGroup: name,
       };
     }

@@ -123,7 +123,7 @@ final class EntryFormatter {
       case "Compaction" -> "compact";
       case "LeaseCheckpoint" -> "lease time";
       case "ClusterMemberAttrSet" -> "directory";
-      case "ClusterVersionSet" -> "raise level";
+      case "ClusterVersionSet", "RaiseNewCluster" -> "raise level";
       default -> type.label().replaceAll("(?<=.)(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
     };
   }

@@ -136,6 +136,12 @@ public final class SimulatedStores {
     retention = new Retention.Time(nanos);
   }
 
+  /// Leaves out `--auto-compaction-retention`, which is otherwise 0, for nodes that start from now
+  /// on.
+  public void leaveRetentionUnset() {
+    retention = Retention.OF_NODE;
+  }
+
   /// Sets a storage quota for nodes that start from now on.
   public void quota(long bytes) {
     quotaBytes = bytes;

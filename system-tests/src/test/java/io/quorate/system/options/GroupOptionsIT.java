@@ -11,6 +11,7 @@ import io.quorate.system.LocalNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -58,6 +59,36 @@ class GroupOptionsIT {
           .hasMessageContaining("space exceeded");
     }
     client.put("large", large);
+  }
+
+  @Test
+  void newGroupsKeepTheHistoryThatFits() throws Exception {
+    nodes.start("--quota-backend-bytes=2MiB");
+    var client = nodes.client(1);
+    client.groups().create("new", "");
+    client.groups().create("all", "", GroupOptions.NONE.retain(Duration.ZERO));
+    client.groups().create("of-etcd", "", GroupOptions.NONE.fitHistory(false));
+    assertThat(client.groups().fittingHistory()).containsOnly("default", "new");
+
+    overwrite(client);
+    overwrite(client.inGroup("new"));
+    for (var name : List.of("all", "of-etcd")) {
+      assertThatThrownBy(() -> overwrite(client.inGroup(name)), name)
+          .hasMessageContaining("space exceeded");
+    }
+  }
+
+  @Test
+  void retentionOfZeroInTheFlagsKeepsAllHistoryOfNewGroups() throws Exception {
+    nodes.start("--quota-backend-bytes=2MiB", "--auto-compaction-retention=0");
+    assertThat(nodes.client(1).groups().fittingHistory()).isEmpty();
+    assertThatThrownBy(() -> overwrite(nodes.client(1))).hasMessageContaining("space exceeded");
+  }
+
+  private static void overwrite(QuorateClient group) {
+    for (int i = 0; i < 100; i++) {
+      group.put("status", "x".repeat(100_000));
+    }
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Command;
     name = "list",
     description = {
       "Lists all groups with their protocols, leaders, sizes, owners and limits.",
-      "SIZE is what the quota limits. CALLS/S is the load at the node that answers; quorate status"
+      "SIZE is what the quota limits. HISTORY is the retention, all, or what fits into the quota.",
+      "CALLS/S is the load at the node that answers; quorate status"
           + " adds up all nodes. REPLICAS, ZONES, LOCAL READS and RATE LIMITS appear if a group"
           + " sets them."
     },
@@ -44,12 +46,14 @@ final class GroupListCommand extends ClusterCommand {
       var zones = client.groups().zones();
       var delays = client.groups().localReadDelays();
       var rates = client.groups().rates();
+      var fitting = client.groups().fittingHistory();
       if (output.isJson()) {
         output.json(
             Json.object(
-                "groups", Json.array(groups, usage -> json(usage, sizes, zones, delays, rates))));
+                "groups",
+                Json.array(groups, usage -> json(usage, sizes, fitting, zones, delays, rates))));
       } else {
-        output.table(table(groups, sizes, zones, delays, rates, names(client)));
+        output.table(table(groups, sizes, fitting, zones, delays, rates, names(client)));
       }
       return 0;
     }
@@ -58,6 +62,7 @@ final class GroupListCommand extends ClusterCommand {
   private static Table table(
       List<GroupUsage> groups,
       Map<String, Long> sizes,
+      Set<String> fitting,
       Map<String, GroupZones> zones,
       Map<String, Duration> delays,
       Map<String, GroupRates> rates,
@@ -90,7 +95,7 @@ final class GroupListCommand extends ClusterCommand {
     }
     var table = new Table(heads.toArray(String[]::new));
     for (var usage : groups) {
-      var cells = new ArrayList<>(cells(usage, sizes, names));
+      var cells = new ArrayList<>(cells(usage, sizes, fitting, names));
       if (showsReplicas) {
         cells.add(REPLICAS_COLUMN, usage.replicas() == 0 ? "default" : usage.replicas());
       }
@@ -137,7 +142,7 @@ final class GroupListCommand extends ClusterCommand {
   }
 
   private static List<Object> cells(
-      GroupUsage usage, Map<String, Long> sizes, Map<Long, String> names) {
+      GroupUsage usage, Map<String, Long> sizes, Set<String> fitting, Map<Long, String> names) {
     var group = usage.status();
     boolean isKnown = group.revision() > 0; // the revision is 0 if no replica has answered
     return List.of(
@@ -147,7 +152,7 @@ final class GroupListCommand extends ClusterCommand {
         isKnown ? group.revision() : "?",
         isKnown ? Table.bytes(sizes.getOrDefault(group.name(), 0L)) : "?",
         quota(usage),
-        usage.quotaBytes() == 0 ? "?" : history(usage),
+        usage.quotaBytes() == 0 ? "?" : history(usage, fitting),
         usage.callsPerSecond(),
         Text.cell(ByteSequence.of(usage.owner())),
         alarms(group));
@@ -160,8 +165,10 @@ final class GroupListCommand extends ClusterCommand {
     return usage.quotaBytes() < 0 ? "none" : "?";
   }
 
-  static String history(GroupUsage usage) {
-    if (usage.retainedRevisions() > 0) {
+  static String history(GroupUsage usage, Set<String> fitting) {
+    if (fitting.contains(usage.status().name())) {
+      return "what fits";
+    } else if (usage.retainedRevisions() > 0) {
       return usage.retainedRevisions() + " revisions";
     }
     return usage.retention().isZero()
@@ -184,6 +191,7 @@ final class GroupListCommand extends ClusterCommand {
   private static JsonObject json(
       GroupUsage usage,
       Map<String, Long> sizes,
+      Set<String> fitting,
       Map<String, GroupZones> zones,
       Map<String, Duration> delays,
       Map<String, GroupRates> rates) {
@@ -200,6 +208,7 @@ final class GroupListCommand extends ClusterCommand {
     object.addProperty("quotaBytes", usage.quotaBytes());
     object.addProperty("retentionMillis", usage.retention().toMillis());
     object.addProperty("retentionRevisions", usage.retainedRevisions());
+    object.addProperty("fitsHistory", fitting.contains(group.name()));
     object.addProperty("callsPerSecond", usage.callsPerSecond());
     if (usage.replicas() > 0) {
       object.addProperty("replicas", usage.replicas());

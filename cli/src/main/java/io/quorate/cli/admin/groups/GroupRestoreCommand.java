@@ -109,7 +109,8 @@ final class GroupRestoreCommand extends ClusterCommand {
       SnapshotReader.Summary summary,
       Consumer<PartWriter> reader,
       @Nullable LargestZnode largest,
-      @Nullable TenantImport users) {}
+      @Nullable TenantImport users,
+      boolean isOfEtcd) {}
 
   @Override
   public Integer call() {
@@ -161,8 +162,9 @@ final class GroupRestoreCommand extends ClusterCommand {
         checkUsers(content.users, client, replaces && exists);
       }
       var permissions = replaces && exists ? new RolePermissions(client, name) : null;
+      var complete = content.isOfEtcd ? options.fitHistory(false) : options;
       long revision =
-          upload(content, client, client.groups().beginRestore(name, chosen, options, replaces));
+          upload(content, client, client.groups().beginRestore(name, chosen, complete, replaces));
       output.result(
           Json.object("group", name, "revision", revision),
           "restored group %s at revision %s".formatted(name, revision));
@@ -249,7 +251,8 @@ final class GroupRestoreCommand extends ClusterCommand {
         checked.summary(),
         parts -> file.readInto(parts, checked),
         null,
-        importsUsers && checked.isOfEtcd() ? TenantImport.of(file.users(), name) : null);
+        importsUsers && checked.isOfEtcd() ? TenantImport.of(file.users(), name) : null,
+        checked.isOfEtcd());
   }
 
   private Content ofZooKeeper() {
@@ -263,7 +266,8 @@ final class GroupRestoreCommand extends ClusterCommand {
         new SnapshotReader.Summary(data.head(), 0, GroupDirectory.EMPTY),
         data::readInto,
         data.largest(),
-        null);
+        null,
+        false);
   }
 
   /// Whether a znode is small enough for one request to the cluster. A node does not report its

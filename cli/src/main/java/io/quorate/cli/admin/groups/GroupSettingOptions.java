@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +105,8 @@ public final class GroupSettingOptions {
       paramLabel = "TIME|N",
       description =
           "The history to keep: a duration such as 30m, a number of hours, or a number of"
-              + " revisions. 0 for all, \"default\" for the retention in the nodes' flags.")
+              + " revisions. 0 for all. \"default\" for the retention in the nodes' flags, or else"
+              + " as much as fits into the quota.")
   @Nullable String retention;
 
   @Option(
@@ -266,9 +268,10 @@ public final class GroupSettingOptions {
     }
     try {
       var sizes = client.groups().sizesInUse();
+      var fitting = client.groups().fittingHistory();
       client.groups().listUsage().stream()
           .filter(usage -> usage.status().name().equals(name))
-          .forEach(usage -> output.note(describe(usage, sizes.getOrDefault(name, 0L))));
+          .forEach(usage -> output.note(describe(usage, fitting, sizes.getOrDefault(name, 0L))));
     } catch (QuorateException e) {
       output.note("To see the limits, run quorate group list.");
     }
@@ -288,10 +291,10 @@ public final class GroupSettingOptions {
     }
   }
 
-  private static String describe(GroupUsage usage, long size) {
+  private static String describe(GroupUsage usage, Set<String> fitting, long size) {
     var limits =
         "Quota: %s. History: %s."
-            .formatted(GroupListCommand.quota(usage), GroupListCommand.history(usage));
+            .formatted(GroupListCommand.quota(usage), GroupListCommand.history(usage, fitting));
     if (usage.quotaBytes() > 0 && size >= usage.quotaBytes()) {
       return "%s Warning: the group has %s, so it will refuse puts."
           .formatted(limits, Table.bytes(size));
@@ -386,6 +389,7 @@ public final class GroupSettingOptions {
     }
     var unit = mode == null ? AutoCompaction.Mode.PERIODIC : AutoCompaction.Mode.parse(mode);
     return switch (AutoCompaction.parse(unit, text)) {
+      case AutoCompaction.Auto _ -> options.retainByFlags();
       case AutoCompaction.Off _ -> options.retain(Duration.ZERO);
       case AutoCompaction.Periodic(var age) -> options.retain(age);
       case AutoCompaction.Revisions(long count) -> options.retainRevisions(count);

@@ -51,6 +51,7 @@ final class MoveFollowCommand extends MoveStep {
             throw new MoveException(
                 "the copy has not begun, because " + findings.problems().getFirst());
           }
+          target.keepHistory();
         }
         follow.run();
       } finally {

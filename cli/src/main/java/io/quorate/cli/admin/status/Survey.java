@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 /// Asks the nodes for everything that `quorate status` shows.
 final class Survey {
   /// The share of its quota above which a group gets a warning, as in the console.
-  private static final double NEARLY_FULL = 0.8;
+  private static final double NEARLY_FULL = 0.9;
 
   private static final Placement UNKNOWN =
       new Placement(new Changes(List.of(), List.of(), 0), List.of(), List.of());

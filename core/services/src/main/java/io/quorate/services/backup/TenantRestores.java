@@ -38,9 +38,12 @@ public final class TenantRestores {
         var plain = BeginRestoreRequest.newBuilder().setReplace(true);
         plain.getGroupBuilder().setName(name).getSettingsBuilder();
         var asked = call.request().toBuilder();
-        // Creates the settings if they are missing, so that empty and missing settings compare
-        // equal.
-        asked.getGroupBuilder().getSettingsBuilder();
+        // Data from etcd may keep all history. This also creates the settings if they are missing,
+        // so that empty and missing settings compare equal.
+        var settings = asked.getGroupBuilder().getSettingsBuilder();
+        if (!settings.getFitsHistory()) {
+          settings.clearFitsHistory();
+        }
         return asked.build().equals(plain.build()) ? Demand.toMaintain(name) : Demand.ROOT;
       };
 

@@ -152,9 +152,14 @@ public final class GroupService {
       Callback<Outcome> call) {
     GroupSetup setup;
     try {
-      setup = GroupSettingsMessages.setupOf(request.getSettings());
       var directory = served.store().groups();
-      var present = directory.zoningOf(directory.numberOf(request.getName()).orElse(0));
+      int number = directory.numberOf(request.getName()).orElse(0);
+      setup =
+          GroupSettingsMessages.setupOf(
+              request.getSettings(),
+              directory.limitsOf(number).retention(),
+              served.store().featureLevel());
+      var present = directory.zoningOf(number);
       if (setup.changesZoning()) {
         GroupSettingsMessages.check(setup.zoning().appliedTo(present), request.getName());
       }

@@ -13,6 +13,7 @@ import io.quorate.store.cluster.directory.Topology;
 import io.quorate.store.cluster.directory.Zoning;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Converts between the settings of a group in the API and in the directory.
 public final class GroupSettingsMessages {
@@ -26,8 +27,10 @@ public final class GroupSettingsMessages {
 
   /// Converts the settings of a group from the API's message to a `GroupSetup` for the directory.
   ///
+  /// @param present the retention that the group has, or would get without this request
+  /// @param level the cluster's feature level
   /// @throws IllegalArgumentException with a message for the client if a value is not valid
-  static GroupSetup setupOf(GroupSettings settings) {
+  static GroupSetup setupOf(GroupSettings settings, Retention present, long level) {
     var rates =
         new Rates(
             settings.hasMaxCalls() ? Math.max(0, settings.getMaxCalls()) : -1,
@@ -35,13 +38,7 @@ public final class GroupSettingsMessages {
     return new GroupSetup(
         settings.hasOwner() ? settings.getOwner() : null,
         settings.hasQuotaBytes() ? Math.max(-1, settings.getQuotaBytes()) : null,
-        switch (settings.getRetentionCase()) {
-          case RETENTION_MILLIS ->
-              retention(settings.getRetentionMillis(), GroupSettingsMessages::time);
-          case RETENTION_REVISIONS ->
-              retention(settings.getRetentionRevisions(), Retention.Revisions::new);
-          case RETENTION_NOT_SET -> null;
-        },
+        retentionOf(settings, present, level),
         settings.hasReplicas() ? replicas(settings.getReplicas()) : null,
         new Zoning.Change(
             settings.hasZones() ? zones(settings.getZones()) : null,
@@ -92,10 +89,24 @@ public final class GroupSettingsMessages {
     return count;
   }
 
-  private static Retention retention(long amount, LongFunction<Retention> ofPositive) {
-    return amount < 0
-        ? Retention.OF_NODE
-        : amount == 0 ? Retention.EVERYTHING : ofPositive.apply(amount);
+  /// Returns the retention that a request sets; null if it sets none.
+  private static @Nullable Retention retentionOf(
+      GroupSettings settings, Retention present, long level) {
+    boolean refusesFitting = settings.hasFitsHistory() && !settings.getFitsHistory();
+    var unset = refusesFitting ? Retention.OF_NODE : Retention.ofNewGroup(level);
+    return switch (settings.getRetentionCase()) {
+      case RETENTION_MILLIS ->
+          retention(settings.getRetentionMillis(), unset, GroupSettingsMessages::time);
+      case RETENTION_REVISIONS ->
+          retention(settings.getRetentionRevisions(), unset, Retention.Revisions::new);
+      case RETENTION_NOT_SET ->
+          settings.hasFitsHistory() && present instanceof Retention.LeftToNode ? unset : null;
+    };
+  }
+
+  private static Retention retention(
+      long amount, Retention unset, LongFunction<Retention> ofPositive) {
+    return amount < 0 ? unset : amount == 0 ? Retention.EVERYTHING : ofPositive.apply(amount);
   }
 
   private static Retention time(long millis) {
@@ -143,6 +154,7 @@ public final class GroupSettingsMessages {
           settings.setRetentionMillis(Math.ceilDiv(nanos, NANOS_PER_MILLI));
       case Retention.Revisions(long count) -> settings.setRetentionRevisions(count);
       case Retention.Everything _, Retention.OfNode _ -> settings.setRetentionMillis(0);
+      case Retention.Fitting _ -> settings.setRetentionMillis(0).setFitsHistory(true);
     };
   }
 }

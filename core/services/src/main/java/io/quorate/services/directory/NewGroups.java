@@ -12,6 +12,8 @@ import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.GroupLimits;
+import io.quorate.store.cluster.directory.GroupSetup;
+import io.quorate.store.cluster.directory.Retention;
 import io.quorate.store.cluster.directory.Target;
 import io.quorate.store.cluster.directory.Zoning;
 import java.util.List;
@@ -49,7 +51,7 @@ public final class NewGroups {
       return null;
     }
     try {
-      var setup = GroupSettingsMessages.setupOf(request.getSettings());
+      var setup = setupOf(request);
       var limits = setup.appliedTo(GroupLimits.OF_NODE);
       var zoning = limits.zoning();
       GroupSettingsMessages.check(zoning, request.getName());
@@ -62,6 +64,20 @@ public final class NewGroups {
       reply.fail(Failure.INVALID_REQUEST, "quorate: " + e.getMessage());
       return null;
     }
+  }
+
+  /// Returns the settings of the new group. If it replaces a group and sets no retention, it
+  /// inherits that group's retention when the restore is finished.
+  private GroupSetup setupOf(CreateGroupRequest request) {
+    long level = served.store().featureLevel();
+    var directory = served.store().groups();
+    var replaced = directory.named(request.getName());
+    var present =
+        replaced == null
+            ? Retention.ofNewGroup(level)
+            : directory.limitsOf(replaced.number()).retention();
+    var setup = GroupSettingsMessages.setupOf(request.getSettings(), present, level);
+    return replaced == null && setup.retention() == null ? setup.with(present) : setup;
   }
 
   private boolean reachesMajority(List<ReplicaId> voters) {

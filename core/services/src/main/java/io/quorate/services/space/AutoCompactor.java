@@ -54,7 +54,7 @@ public final class AutoCompactor {
         switch (next) {
           case Retention.Time(long nanos) -> Math.max(Math.min(nanos, HOUR) / TICKS, MIN_TICK);
           case Retention.Revisions _ -> 5 * MINUTE;
-          case Retention.Everything _, Retention.OfNode _ -> 0;
+          case Retention.Everything _, Retention.OfNode _, Retention.Fitting _ -> 0;
         };
     if (tick > 0) {
       noteRevision();
@@ -75,7 +75,7 @@ public final class AutoCompactor {
       case Retention.Time(long nanos) ->
           revisions.size() >= Math.ceilDiv(nanos, tick) ? revisions.removeFirst() : 0;
       case Retention.Revisions(long count) -> store.revisions().before(count);
-      case Retention.Everything _, Retention.OfNode _ -> 0;
+      case Retention.Everything _, Retention.OfNode _, Retention.Fitting _ -> 0;
     };
   }
 

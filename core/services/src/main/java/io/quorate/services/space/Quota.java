@@ -2,6 +2,7 @@ package io.quorate.services.space;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.node.Group;
+import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
@@ -12,7 +13,6 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.QuotaCost;
 import io.quorate.store.etcd.request.Request;
@@ -65,7 +65,7 @@ public final class Quota {
   private final int maxValueBytes;
   private long limitBytes;
   private final EarlyCompaction earlyCompaction;
-  private boolean compactsEarly;
+  private final SpaceAlarms alarms;
   private final List<Runnable> refused = new ArrayList<>();
   private boolean isRaisingAlarm;
   private @Nullable Baseline deletesSince;
@@ -94,7 +94,8 @@ public final class Quota {
       long bytes,
       int maxValueBytes) {
     this.stored = new StoredGroup(node, name, group, store);
-    this.earlyCompaction = new EarlyCompaction(stored);
+    this.earlyCompaction = new EarlyCompaction(stored, this::limitBytes);
+    this.alarms = new SpaceAlarms(stored, this::limitBytes);
     this.limitBytes = bytes;
     this.maxValueBytes = maxValueBytes;
   }
@@ -104,14 +105,30 @@ public final class Quota {
     return limitBytes;
   }
 
-  /// Changes the quota. An alarm that is already raised stays until somebody disarms it.
-  public void setLimit(long bytes) {
-    limitBytes = bytes;
+  public void addTo(GroupTasks tasks) {
+    stored.group().onProgress(this::chargeDeletes);
+    earlyCompaction.addTo(tasks);
+    alarms.addTo(tasks);
   }
 
-  /// Sets whether the group compacts its history before it refuses a write.
-  public void setCompactsEarly(boolean isOn) {
-    compactsEarly = isOn;
+  /// Changes the quota, and what happens near it.
+  ///
+  /// @param compactsEarly whether the group compacts its oldest history instead of refusing writes
+  /// @param disarms whether the alarm ends by itself when the group has room
+  public void set(long bytes, boolean compactsEarly, boolean disarms) {
+    limitBytes = bytes;
+    earlyCompaction.turn(compactsEarly);
+    alarms.turn(disarms);
+  }
+
+  /// Whether the group compacts its oldest history near the quota, so that only live data fill it.
+  public boolean compactsEarly() {
+    return earlyCompaction.isOn();
+  }
+
+  /// Whether the alarm `NOSPACE` ends by itself when the group has room.
+  public boolean disarms() {
+    return alarms.isOn();
   }
 
   /// The size up to which a conversion of old data may let the storage grow. A quarter of the
@@ -212,23 +229,31 @@ public final class Quota {
     if (lacksDiskSpace()) {
       write.refuse.run();
     } else {
-      stored
-          .group()
-          .barrier(Callback.of(_ -> judge(write, compactsEarly), _ -> write.refuse.run()));
+      stored.group().barrier(Callback.of(_ -> judge(write, 0, true), _ -> write.refuse.run()));
     }
   }
 
-  private void judge(Doubtful write, boolean mayCompact) {
+  /// Admits or refuses a write, or compacts and judges it again.
+  ///
+  /// @param steps how many steps of the [EarlyCompaction] the write has waited for
+  private void judge(Doubtful write, int steps, boolean mayCompact) {
     if (takeRoom(write.cost, write.mostBytes)) {
       write.admit.run();
-    } else if (mayCompact && !lacksDiskSpace() && stored.store().alarms().hasSpace()) {
-      earlyCompaction.run(() -> judge(write, false));
+    } else if (mayCompact && couldFitAfterCompaction(write)) {
+      earlyCompaction.step(steps, advanced -> judge(write, steps + 1, advanced));
     } else if (lacksDiskSpace() || stored.store().disk().isPurging()) {
       write.refuse.run();
     } else {
       creditedBytes = 0;
       refuseWithAlarm(write.refuse);
     }
+  }
+
+  private boolean couldFitAfterCompaction(Doubtful write) {
+    return compactsEarly()
+        && write.cost < limitBytes
+        && !lacksDiskSpace()
+        && stored.store().alarms().hasSpace();
   }
 
   /// Proposes a write that the quota has admitted. The write waits if the writes under way might
@@ -329,10 +354,10 @@ public final class Quota {
   private void raiseAlarm() {
     var option = GroupEntry.option(stored.name());
     var remedy =
-        stored.store().kind() == GroupKind.TREE
-            ? "delete znodes, or raise the quota with quorate group set"
-            : "delete keys, then run quorate compact REVISION%s and quorate alarm disarm%s"
-                .formatted(option, option);
+        compactsEarly()
+            ? "delete data, or raise the quota with quorate group set"
+            : "delete keys, then run quorate compact REVISION%s%s"
+                .formatted(option, disarms() ? "" : " and quorate alarm disarm" + option);
     stored.log(
         "storage takes up %s bytes, and a write would reach the quota of %s: the alarm NOSPACE is raised, and writes are refused; %s"
             .formatted(stored.store().disk().bytesInUse(), limitBytes, remedy));

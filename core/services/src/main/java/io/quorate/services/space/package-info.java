@@ -5,7 +5,8 @@
 /// | [Quota] | admits or refuses each write |
 /// | [AutoCompactor] | compacts old revisions as the group's settings say |
 /// | [MachineCompactor] | compacts the log of a user's machine after a snapshot |
-/// | [EarlyCompaction] | compacts a group at its quota, if no client reads its history |
+/// | [EarlyCompaction] | compacts the oldest history of a group near its quota |
+/// | [SpaceAlarms] | disarms the alarm `NOSPACE` when there is room again |
 /// | [DeleteCompactor] | compacts one revision more if a full disk needs the space of a delete |
 /// | [Reclaimer] | returns the dead space of all groups to the disk |
 ///

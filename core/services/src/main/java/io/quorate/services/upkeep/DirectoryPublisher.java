@@ -5,7 +5,7 @@ import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
-import io.quorate.store.ClusterView;
+import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
 import io.quorate.store.cluster.directory.PlanChange;
@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryPublisher {
   private final Node<Outcome> node;
   private final Group<Outcome> group;
-  private final ClusterView store;
+  private final KvStore store;
   private final Publication own;
 
   /// Creates the publisher of this node's entry in the directory.
   ///
   /// @param own the entry of this node
   public DirectoryPublisher(
-      Node<Outcome> node, Group<Outcome> group, ClusterView store, Publication own) {
+      Node<Outcome> node, Group<Outcome> group, KvStore store, Publication own) {
     this.node = node;
     this.group = group;
     this.store = store;
@@ -81,6 +81,10 @@ public final class DirectoryPublisher {
         && entry.understands() == own.understands();
   }
 
+  private boolean isNewCluster() {
+    return group.number() == Node.DEFAULT_GROUP && store.revision() == 1;
+  }
+
   private Command creation() {
     // If all founders have named the newest feature level in their hellos, the cluster begins at
     // that level.
@@ -88,12 +92,15 @@ public final class DirectoryPublisher {
         group.number() == Node.DEFAULT_GROUP && node.allSupport(FeatureLevel.UNDERSTOOD);
     long understands =
         areCurrent ? FeatureLevel.UNDERSTOOD : FeatureLevelRaiser.levelOfAllNodes(node);
+    // The founders of a cluster without data get this node's version until they publish their own.
+    // FeatureLevelRaiser recognizes a new cluster by that.
+    var version = isNewCluster() ? own.version() : "";
     var entries = new ArrayList<NodeEntry>();
     for (var member : node.members().nodes().values()) {
       var disk = member.id() == node.id() ? node.disk() : node.disks().get(member.id());
       var id = disk == null ? NodeEntry.NO_DISK : disk.bytes();
       entries.add(
-          new NodeEntry(member.id(), id, "", member.peerUrls(), List.of(), "", understands));
+          new NodeEntry(member.id(), id, "", member.peerUrls(), List.of(), version, understands));
     }
     return Command.ofNode(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(entries));
   }

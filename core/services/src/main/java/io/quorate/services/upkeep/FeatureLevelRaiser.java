@@ -32,6 +32,10 @@ public final class FeatureLevelRaiser {
   private final ClusterView store;
   private final Consumer<String> log;
 
+  /// Whether this version has founded the cluster without data. The directory shows that for as
+  /// long as a founder has not published its name, which also keeps the level from rising.
+  private boolean isNewCluster;
+
   /// Creates the task that raises the feature level of one group.
   ///
   /// @param log takes a line when this node has raised the level
@@ -50,12 +54,19 @@ public final class FeatureLevelRaiser {
   }
 
   public void addTo(GroupTasks tasks) {
+    tasks.once(this::hasUnpublishedFounder, () -> isNewCluster = true);
     tasks.whenever(
         () -> isBelow(FeatureLevel.UNDERSTOOD) && group.isLeader(),
         done -> group.whenLeaderIsCurrent(() -> raise(done)));
     tasks.whenever(
         () -> isBelow(FeatureLevel.OLDEST_PEER) && !group.isLeader(),
         done -> node.after(group, GroupTasks.RETRY_NANOS, () -> raiseAsFollower(done)));
+  }
+
+  private boolean hasUnpublishedFounder() {
+    return isBelow(FeatureLevel.FITTING_HISTORY.number())
+        && store.directory().stream()
+            .anyMatch(each -> each.name().isEmpty() && !each.version().isEmpty());
   }
 
   private boolean isBelow(long level) {
@@ -104,8 +115,12 @@ public final class FeatureLevelRaiser {
   }
 
   private void propose(long level, GroupTasks.Done done) {
+    var type =
+        isNewCluster && FeatureLevel.FITTING_HISTORY.isReachedAt(level)
+            ? DirectoryCommands.RAISE_NEW_CLUSTER
+            : DirectoryCommands.RAISE_LEVEL;
     group.proposeAtAnyLevel(
-        Command.ofNumber(DirectoryCommands.RAISE_LEVEL, level).encode(),
+        Command.ofNumber(type, level).encode(),
         Callback.of(
             _ -> {
               if (store.featureLevel() >= level) {

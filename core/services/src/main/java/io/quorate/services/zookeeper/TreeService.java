@@ -119,7 +119,6 @@ public final class TreeService {
     services.warnRootOf(service.largeZnodes::warnings);
     service.znodes.addTo(services.tasks());
     new Sweeper(services).addTo(services.tasks(), settings.sweepNanos);
-    new SpaceAlarms(services).addTo(services.tasks());
   }
 
   /// The rights that a connection needs: to read and write all keys of the group. ACLs restrict a

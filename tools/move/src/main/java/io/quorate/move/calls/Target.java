@@ -6,9 +6,11 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.EtcdMoveGrpc;
+import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.MoveStateRequest;
 import io.quorate.api.quorate.MoveStateResponse;
@@ -261,6 +263,16 @@ public final class Target implements AutoCloseable {
   public void create() {
     members.change(
         GroupsGrpc.getCreateMethod(), CreateGroupRequest.newBuilder().setName(group).build());
+  }
+
+  /// Makes the group keep all history unless it has a retention, as etcd does.
+  public void keepHistory() {
+    members.change(
+        GroupsGrpc.getConfigureMethod(),
+        ConfigureGroupRequest.newBuilder()
+            .setName(group)
+            .setSettings(GroupSettings.newBuilder().setFitsHistory(false))
+            .build());
   }
 
   public void delete() {

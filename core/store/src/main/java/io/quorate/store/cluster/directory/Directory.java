@@ -10,6 +10,7 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 import io.quorate.store.cluster.users.CommandAuthorizer;
+import io.quorate.store.cluster.users.Permission;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.Subject;
@@ -461,6 +462,18 @@ public final class Directory implements Subject.Digested {
           FeatureLevel.UNDERSTOOD);
       context.storage().setFeatureLevel(level);
       context.updateKind();
+    }
+  }
+
+  /// Raises the feature level like [#raiseLevel]. If that makes [Retention#FITTING] available,
+  /// `default` gets it, unless it has a retention of its own.
+  void raiseNewCluster(long level) {
+    boolean wasBelow = !context.hasLevel(FeatureLevel.FITTING_HISTORY);
+    raiseLevel(level);
+    if (wasBelow
+        && groups.limitsOf(Permission.DEFAULT_GROUP).retention() instanceof Retention.LeftToNode) {
+      var retention = Retention.ofNewGroup(context.storage().featureLevel());
+      limit(Permission.DEFAULT_GROUP, GroupSetup.NOTHING.with(retention));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.store.cluster.directory;
 
+import io.quorate.base.FeatureLevel;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.command.Subject;
@@ -21,6 +22,11 @@ public final class DirectoryCommands {
       SUBJECT.ofNodes(18, "ClusterVersionSet", Command::number).runs(Directory::raiseLevel);
   public static final CommandType CHANGE_PLAN =
       SUBJECT.ofClients(28, "ChangePlan", PlanChange.CODEC::decode).answers(Directory::answer);
+
+  /// Raises the feature level of `default` in a cluster that this version has founded, and gives
+  /// that group the retention of a new one. It needs [FeatureLevel#FITTING_HISTORY].
+  public static final CommandType RAISE_NEW_CLUSTER =
+      SUBJECT.ofNodes(54, "RaiseNewCluster", Command::number).runs(Directory::raiseNewCluster);
 
   private DirectoryCommands() {}
 }

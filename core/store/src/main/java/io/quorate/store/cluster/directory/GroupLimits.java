@@ -68,10 +68,17 @@ public record GroupLimits(
     return (isTree ? or(OF_TREE) : this).or(ofNode);
   }
 
+  private Retention retentionOr(Retention ofNode) {
+    if (retention instanceof Retention.LeftToNode && !(ofNode instanceof Retention.LeftToNode)) {
+      return ofNode;
+    }
+    return retention instanceof Retention.OfNode ? Retention.EVERYTHING : retention;
+  }
+
   private GroupLimits or(GroupLimits ofNode) {
     return new GroupLimits(
         quotaBytes == 0 ? ofNode.quotaBytes : quotaBytes,
-        retention instanceof Retention.OfNode ? ofNode.retention : retention,
+        retentionOr(ofNode.retention),
         replicas,
         zoning,
         rates);

@@ -53,6 +53,10 @@ public record GroupSetup(
                       in.remaining() == 0 ? Zoning.Change.NOTHING : Zoning.Change.CODEC.read(in),
                       in.remaining() == 0 ? Rates.UNCHANGED : Rates.CODEC.read(in)));
 
+  public GroupSetup with(@Nullable Retention other) {
+    return new GroupSetup(owner, quotaBytes, other, replicas, zoning, rates);
+  }
+
   public boolean changesZoning() {
     return !zoning.equals(Zoning.Change.NOTHING);
   }

@@ -41,6 +41,9 @@ public final class Alarms implements Subject.Digested {
   private final ApplyContext context;
   private final TreeSet<Alarm> raised;
 
+  /// The active alarms that a client has raised. They are not stored, so no command may use them.
+  private final TreeSet<Alarm> ofClients = new TreeSet<>();
+
   private Alarms(ApplyContext context) {
     this.context = context;
     this.raised = new TreeSet<>(stored(context.stored()));
@@ -62,6 +65,11 @@ public final class Alarms implements Subject.Digested {
   /// Returns the active alarms, ordered by type and node.
   public List<Alarm> raised() {
     return List.copyOf(raised);
+  }
+
+  /// Whether this replica has seen a client raise the alarm since its store was opened.
+  public boolean isOfClient(Alarm alarm) {
+    return ofClients.contains(alarm);
   }
 
   private boolean isRaised(long type) {
@@ -109,9 +117,13 @@ public final class Alarms implements Subject.Digested {
         return new Outcome.Failed(Failure.TOO_MANY_ALARMS);
       }
       raised.add(alarm);
+      if (!context.command().authority().isOfNode()) {
+        ofClients.add(alarm);
+      }
       put(context.memtable(), alarm, true);
     } else if (isReported && !raises) {
       raised.remove(alarm);
+      ofClients.remove(alarm);
       put(context.memtable(), alarm, false);
     }
     return new Outcome.Done(

@@ -114,6 +114,13 @@ public final class Meta {
       return hasGap() ? Math.max(otherwise, FeatureLevel.REVISION_FLOOR.number()) : otherwise;
     }
 
+    /// Returns the number of writes after the compacted revision. The gap does not count.
+    public long writesInHistory() {
+      long oldest = Math.max(compacted, 1);
+      long skipped = Math.max(0, gap.floor() - Math.max(gap.last(), oldest));
+      return newest - oldest - skipped;
+    }
+
     /// Returns the revision that the store had `writes` writes ago. The revisions in the gap that a
     /// restore has left do not count, because no write has them.
     public long before(long writes) {

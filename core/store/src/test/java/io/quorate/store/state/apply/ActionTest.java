@@ -44,7 +44,7 @@ class ActionTest {
     assertThat(numbersOf(type -> !type.mayComeFromClients()))
         .containsExactly(
             7, 9, 13, 16, 17, 18, 23, 24, 27, 31, 33, 34, 35, 40, 41, 44, 45, 46, 47, 48, 50, 52,
-            53);
+            53, 54);
   }
 
   /// A further direct subtype of `Action` would silently be exempt from the pause of writes during
