@@ -147,7 +147,8 @@ final class ServerCommand implements Callable<Integer> {
     stopping.remove();
     LOG.info(
         "this node was removed from the cluster and has stopped; its data directory {} can be"
-            + " deleted. To add the node again, empty that directory and run quorate member add",
+            + " deleted. If the member was replaced, start the node with an empty directory."
+            + " Otherwise, to add it again, also run quorate member add",
         config.dataDir().toAbsolutePath());
     Logging.stop();
     return 0;

@@ -6,6 +6,7 @@ import io.quorate.api.quorate.DevNodes;
 import io.quorate.cli.process.FirstFailure;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.Servers;
 import io.quorate.services.dev.NodeControl;
 import java.io.IOException;
@@ -117,8 +118,17 @@ final class DevCluster implements NodeControl {
   }
 
   @Override
-  public Optional<String> start(String name) {
-    return begin(name, State.STOPPED, State.STARTING, slot -> launch(slot.config));
+  public Optional<String> start(String name, boolean isReplaced) {
+    return begin(
+        name,
+        State.STOPPED,
+        State.STARTING,
+        slot -> {
+          if (isReplaced) {
+            Directories.delete(slot.config.dataDir());
+          }
+          launch(slot.config);
+        });
   }
 
   private synchronized Optional<String> begin(

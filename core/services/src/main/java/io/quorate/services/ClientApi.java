@@ -14,6 +14,7 @@ import io.quorate.services.directory.OverviewService;
 import io.quorate.services.directory.TakeoverService;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.groups.AdminSessionService;
+import io.quorate.services.health.HealthService;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.queue.QueueServices;
 import io.quorate.services.recovery.RecoveryService;
@@ -37,6 +38,7 @@ public final class ClientApi {
           RestoreService.METHODS,
           RecoveryService.METHODS,
           OverviewService.METHODS,
+          HealthService.METHODS,
           TopService.METHODS,
           LeaderMoveService.METHODS,
           BackupService.METHODS,

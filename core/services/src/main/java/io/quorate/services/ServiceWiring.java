@@ -47,6 +47,7 @@ import io.quorate.services.groups.KvStores;
 import io.quorate.services.groups.LoadingReplica;
 import io.quorate.services.groups.ReplicatedMemory;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.health.HealthService;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.placement.PlacerTask;
@@ -140,7 +141,7 @@ public final class ServiceWiring {
   private final RateLimits rates;
   private final Traffic traffic = new Traffic(this::directory);
   private final LeaderHistory history = new LeaderHistory();
-  private final DevService dev = new DevService();
+  private final DevService dev = new DevService(this::isReplaced);
   private final Parts ofDefault;
   private final GroupRegistry registry;
   private final MemberServices members;
@@ -235,6 +236,11 @@ public final class ServiceWiring {
     this.rpcs = ofAll();
   }
 
+  private boolean isReplaced(String name) {
+    return ofDefault.store().plan().seats().values().stream()
+        .anyMatch(seat -> !seat.hasJoined() && !seat.isLeaving() && seat.formerName().equals(name));
+  }
+
   private GroupDirectory directory() {
     return ofDefault.store().groups();
   }
@@ -259,7 +265,11 @@ public final class ServiceWiring {
     var recoveries = new RecoveryService(served, registry, participants, forwarder, this::rpcs);
     served.offer(RecoveryService.METHODS, recoveries);
     var work = new RecentWork(node, registry::all, members.placer().history());
-    served.offer(OverviewService.METHODS, new OverviewService(served, history, work));
+    var overviews = new OverviewService(served, history, work);
+    served.offer(OverviewService.METHODS, overviews);
+    served.offer(
+        HealthService.METHODS,
+        new HealthService(served, members, overviews, lists, dev, this::warningsFor));
     var top = new TopService(served, traffic, accounts, forwarder);
     served.offer(TopService.METHODS, top);
     served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, registry));
@@ -360,7 +370,7 @@ public final class ServiceWiring {
             replicated,
             lessor,
             reports.reads(),
-            this::allWarnings,
+            rights -> warningsFor(rights).all(),
             settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
     TreeService.addTo(services, slowCalls, rates, traffic, settings.trees());
@@ -455,15 +465,13 @@ public final class ServiceWiring {
         () -> follow.accept(ofDefault.store().groups().limitsOf(services.number())));
   }
 
-  private List<String> allWarnings(Rights rights) {
-    var all = new ArrayList<>(space.warnings());
-    all.addAll(node.sickNodes().warnings());
-    all.addAll(setbacks.warnings());
-    all.addAll(warnings.get());
+  private HealthService.Warnings warningsFor(Rights rights) {
+    var others = new ArrayList<>(setbacks.warnings());
+    others.addAll(warnings.get());
     if (rights.isRoot()) {
-      registry.all().forEach(each -> all.addAll(each.warningsForRoot()));
+      registry.all().forEach(each -> others.addAll(each.warningsForRoot()));
     }
-    return all;
+    return new HealthService.Warnings(space.warnings(), node.sickNodes().warnings(), others);
   }
 
   private String nameOf(ReplicaId replica) {

@@ -7,6 +7,7 @@
 /// | --- | --- | --- | --- |
 /// | 6 | `recovery` | makes a new group or cluster from surviving replicas | `Recovery`, `Survivor` |
 /// | 6 | `backup` | backups and restores | `ConsistentCut` |
+/// | 6 | `health` | judges the health of the cluster | `HealthService` |
 /// | 5 | `directory` | creates, lists and deletes groups | `GroupService` |
 /// | 4 | `auth` | checks rights, and manages users and roles | `Authorizer` |
 /// | 3 | `commit` | transactions across groups | `TransactionCommit` |
@@ -34,7 +35,7 @@
 /// | --- | --- |
 /// | Has a failed write taken effect, and may it be repeated? | `api/errors/Failure`. A node sends its name, and the client decides by that. |
 /// | How does a service ask another node? | `peers/NodeApi` declares the calls, and `peers/Survey` asks all nodes. |
-/// | What does an operator see? | `directory/OverviewService` and `members/MembersService` answer both the console and `quorate status`. |
+/// | What does an operator see? | `directory/OverviewService` and `members/MembersService` give the facts, and `health` judges them, for both the console and `quorate status`. |
 /// | Can the cluster lose a node, so that a rollout may continue or the node may stop? | `members/Redundancy` |
 /// | Which calls are slow, and why? | `rpc/CallTimer` measures the phases of a call, and `rpc/SlowCalls` logs it. |
 /// | Was a group recovered without this node? | `groups/OldVoterGuard` holds its calls back until the node knows. |

@@ -12,7 +12,7 @@ import java.util.Optional;
 ///
 /// @param withoutQuorum the groups that have too few voters up for a quorum
 /// @param lackingReplica the other groups with a voter that is down, or has stopped following
-///   because its disk is full
+///   because its disk is full, or whose replacement does not vote yet
 /// @param busyGroups the groups with calls, the busiest first
 /// @param moves the latest moves of replicas, the newest first. A node keeps the moves that it has
 ///   planned in memory, so they are missing while it is down, and after its restart

@@ -6,6 +6,7 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupActivity;
 import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.HealthRequest;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.api.quorate.OverviewRequest;
@@ -261,6 +262,17 @@ public final class Groups {
         .filter(each -> each.getSettings().getFitsHistory())
         .map(each -> each.getName())
         .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// Returns what is wrong with the cluster, as one node judges it, the most severe first. A user
+  /// without the role `root` gets only the findings about its groups. This needs no quorum.
+  ///
+  /// @param group the only group whose findings are wanted, beside those about nodes; empty for all
+  public List<Finding> health(String group) {
+    var request = HealthRequest.newBuilder().setGroup(group).build();
+    return calls.read(GroupsGrpc.getHealthMethod(), request).getFindingsList().stream()
+        .map(Finding::of)
+        .toList();
   }
 
   /// Returns the zones of the groups that name any, by the name of the group.

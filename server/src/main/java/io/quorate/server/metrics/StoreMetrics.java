@@ -258,8 +258,8 @@ final class StoreMetrics {
             () -> ofServed(served -> (double) served.members().groupsWithoutQuorum()))
         .gauge(
             "quorate_groups_lacking_voter",
-            "Number of groups, on any node, in which a voter is unreachable from this node "
-                + "or has stopped following because its disk is full.",
+            "Number of groups, on any node, in which a voter is unreachable from this node, "
+                + "has stopped following because its disk is full, or is being replaced.",
             () -> ofServed(served -> (double) served.members().groupsLackingVoter()))
         .gauge(
             "quorate_replicas_unfit",

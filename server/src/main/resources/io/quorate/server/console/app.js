@@ -11,10 +11,9 @@ import { clock, sentence } from './format.js';
 import { KeysView } from './keys.js';
 import { Live } from './live.js';
 import { LoadView } from './load.js';
-import { LOGIN_NEEDS_QUORUM, Login } from './login.js';
+import { LOGIN_NEEDS_QUORUM, REGAIN_QUORUM, Login } from './login.js';
 import { MapView } from './map.js';
 import { confirmQuorum, consoleOf, homeOf, loadOverview, nameOf } from './overview.js';
-import { REGAIN_QUORUM, quorumOf } from './problems.js';
 import { claimPlace, currentRoute, forgetPlace, go, href } from './route.js';
 import { TreeView } from './tree.js';
 import { UsersView } from './users.js';
@@ -91,8 +90,7 @@ class App extends Live {
    * times out.
    */
   get reachesMajority() {
-    const quorum = this.overview.data && quorumOf(this.overview.data);
-    return !quorum || quorum.up >= quorum.majority;
+    return !this.overview.data?.lacksQuorum;
   }
 
   /** @returns {{ state: string, text: string } | undefined} undefined unless the page may be out of date */

@@ -55,11 +55,11 @@ function stop(overview, name, others) {
   });
 }
 
-/** @param {string} name */
-function start(name) {
+/** @param {string} name @param {boolean} isReplaced */
+function start(name, isReplaced) {
   confirm({
     title: `Start ${name}`,
-    effect: 'It starts with its data, and catches up with the others.',
+    effect: `It starts with ${isReplaced ? 'an empty data directory, because it was replaced' : 'its data'}, and catches up with the others.`,
     verb: 'Start node',
     command: () => curl('Start', name),
     run: async () => {
@@ -72,12 +72,12 @@ function start(name) {
 /**
  * The button that stops or starts a node. The last running node has none, because it serves the page.
  *
- * @param {Overview} overview @param {DevNode[]} all @param {string} name
+ * @param {Overview} overview @param {DevNode[]} all @param {string} name @param {boolean} isReplaced
  */
-export function devButton(overview, all, name) {
+export function devButton(overview, all, name, isReplaced) {
   const state = all.find((each) => each.name === name)?.state;
   const others = all.filter((each) => each.name !== name && each.state === 'RUNNING');
-  if (state === 'STOPPED') return button('Start…', () => start(name), name);
+  if (state === 'STOPPED') return button('Start…', () => start(name, isReplaced), name);
   return state === 'RUNNING' && others.length > 0 && button('Stop…', () => stop(overview, name, others), name);
 }
 

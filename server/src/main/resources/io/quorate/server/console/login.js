@@ -3,8 +3,10 @@
 import { Component, h } from './lib/preact.js';
 import { Code, diagnose, hasCode, logIn } from './api.js';
 import { sentence } from './format.js';
-import { REGAIN_QUORUM } from './problems.js';
 import { submitting, valueOf } from './widgets.js';
+
+export const REGAIN_QUORUM = 'Start the nodes that are down, or repair the network. If their data are lost, see'
+  + ' "A lost quorum" in docs/operations/recovery.md.';
 
 export const LOGIN_NEEDS_QUORUM = 'A node needs a quorum to check a login, and this one has none.';
 

@@ -5,7 +5,7 @@ import { drainMember, replaceMember } from './actions.js';
 import { devButton, devNotes } from './dev.js';
 import { counted, duration, hex, size } from './format.js';
 import { consoleOf, hasReplica, homeOf } from './overview.js';
-import { fateOf, zoneName } from './placement.js';
+import { zoneName } from './placement.js';
 import { PagedTable, badge, button, code, meter, twoLines } from './widgets.js';
 
 /**
@@ -18,8 +18,8 @@ import { PagedTable, badge, button, code, meter, twoLines } from './widgets.js';
 
 /** One word that sums up the health warning about a node. @param {Node} node @param {string[]} warnings */
 function sicknessOf({ name }, warnings) {
-  if (warnings.some((warning) => warning.startsWith(`${name} is slow`))) return 'slow';
-  return warnings.some((warning) => warning.startsWith(`${name} has no link to`)) ? 'lacks a link' : undefined;
+  if (warnings.some((warning) => warning.includes(`: ${name} is slow`))) return 'slow';
+  return warnings.some((warning) => warning.includes(`: ${name} has no link to`)) ? 'lacks a link' : undefined;
 }
 
 /** @param {Overview} overview @param {Node} node @param {boolean} isSlow */
@@ -47,8 +47,9 @@ function roleOf({ groups }, { id }) {
  * @param {import('./dev.js').DevNode | undefined} inDev @param {string | undefined} sickness
  */
 function stateOf(node, report, member, inDev, sickness) {
-  const absence = [member?.down_millis && `for ${duration(Number(member.down_millis) / 1000)}`, fateOf(member)].filter(Boolean).join('; ');
+  const absence = member?.down_millis && `for ${duration(Number(member.down_millis) / 1000)}`;
   if (inDev && inDev.state !== 'RUNNING') return twoLines(badge(inDev.state === 'STOPPED' ? 'bad' : 'warn', inDev.state.toLowerCase()), absence);
+  if (member?.stage === 'ADDED') return badge('warn', 'awaited');
   if (!node.is_connected) return twoLines(badge('bad', 'down'), absence);
   return twoLines(sickness ? badge('warn', sickness) : badge('good', 'up'), report && `${sickness ? 'up ' : ''}for ${duration(Number(report.uptime_millis ?? 0) / 1000)}`);
 }
@@ -69,7 +70,7 @@ function actionsFor(node, member) {
     member.is_drained
       ? button('End drain…', () => drainMember(node, true), `of ${node.name}`)
       : button('Drain…', () => drainMember(node, false), node.name),
-    !member.is_up && button('Replace…', () => replaceMember(node), node.name),
+    !member.is_up && member.stage !== 'ADDED' && button('Replace…', () => replaceMember(node), node.name),
   ];
 }
 
@@ -80,7 +81,7 @@ function actionsFor(node, member) {
  * @param {Map<string, Report>} reports
  * @param {Changes | undefined} changes only the role root gets them. They also have the versions of nodes that do not report
  * @param {import('./dev.js').DevNode[]} devNodes
- * @param {string[]} warnings the warnings of the node that serves the page
+ * @param {string[]} warnings the findings of the node that serves the page
  */
 export function nodeTable(overview, reports, changes, devNodes, warnings) {
   const isOwner = !changes && homeOf(overview) !== undefined;
@@ -102,7 +103,7 @@ export function nodeTable(overview, reports, changes, devNodes, warnings) {
         ...(isOwner ? [] : [
           ...resourcesOf(report, member),
           report?.version ?? member?.version ?? '–',
-          [devButton(overview, devNodes, node.name), member && actionsFor(node, member)],
+          [devButton(overview, devNodes, node.name, member?.stage === 'ADDED'), member && actionsFor(node, member)],
         ]),
       ],
     };

@@ -23,14 +23,14 @@ import { byName, hex } from './format.js';
  * @typedef {Report & { urls: string[], isLearner: boolean }} Node
  * @typedef {{ group: string, age_millis?: string, description: string, reason: string, protocol: string,
  *   era?: string, term?: string, leader?: string, cause?: string }} LeaderEvent
- * @typedef {{ self: string, nodes: Node[], groups: Group[], events: LeaderEvent[], moves: Move[], at: number }} Overview
+ * @typedef {{ self: string, nodes: Node[], groups: Group[], events: LeaderEvent[], moves: Move[], lacksQuorum: boolean, at: number }} Overview
  */
 
 /** @param {AbortSignal} signal @returns {Promise<Overview>} */
 export async function loadOverview(signal) {
   const options = { signal, millis: 4000 };
-  /** @type {[{ header: { member_id: string }, nodes?: Report[], events?: LeaderEvent[], groups?: GroupActivity[], moves?: Move[] },
-   *   { groups: ListedGroup[] }, { members?: Member[] }]} */
+  /** @type {[{ header: { member_id: string }, nodes?: Report[], events?: LeaderEvent[], groups?: GroupActivity[], moves?: Move[],
+   *   lacks_quorum?: boolean }, { groups: ListedGroup[] }, { members?: Member[] }]} */
   const [overview, listed, { members }] = await Promise.all([
     call('/quorate/v1/Groups/Overview', {}, options),
     call('/quorate/v1/Groups/List', { serializable: true }, options),
@@ -48,7 +48,8 @@ export async function loadOverview(signal) {
   });
   groups.sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
   session.endpoints = nodes.flatMap((node) => node.urls.slice(0, 1));
-  return { self: overview.header.member_id, nodes, groups, events: overview.events ?? [], moves: overview.moves ?? [], at: Date.now() };
+  return { self: overview.header.member_id, nodes, groups, events: overview.events ?? [], moves: overview.moves ?? [],
+    lacksQuorum: overview.lacks_quorum ?? false, at: Date.now() };
 }
 
 /** Succeeds only if a quorum confirms that the node is up to date. @param {AbortSignal} signal */

@@ -2,12 +2,12 @@
 
 import { call } from './api.js';
 import { visibleName } from './bytes.js';
-import { byName, duration, hex } from './format.js';
+import { byName, hex } from './format.js';
 
 /**
  * @typedef {{ id: string, name?: string, version?: string, stage?: string, is_up?: boolean, zone?: string,
  *   is_drained?: boolean, planned_groups?: number, current_groups?: number, received_bytes?: string,
- *   stored_bytes?: string, disk_bytes?: string, free_bytes?: string, down_millis?: string, dead_in_millis?: string }} NodeState
+ *   stored_bytes?: string, disk_bytes?: string, free_bytes?: string, down_millis?: string }} NodeState
  * @typedef {{ group: string, replicas?: number, voters?: string[], learners?: string[], planned_voters?: string[],
  *   needed_zones?: string[] }} GroupNodes
  * @typedef {{ zone: string, round_trip_micros: string[], write_micros?: string, has_leader?: boolean }} ZoneDistances
@@ -24,11 +24,10 @@ import { byName, duration, hex } from './format.js';
  * @typedef {object} Changes
  * @property {(NodeState & { name: string, zone: string })[]} nodes by zone and name
  * @property {{ group: string, description: string }[]} groups the groups that have not reached their plan
- * @property {{ group: string, description: string, reason?: string }[]} waiting the groups whose move cannot begin
  * @property {ZoneDistances[]} distances empty while all nodes are near each other. The write times are for `default`
  * @property {number} groupCount
  * @property {string[]} withoutQuorum the groups with too few voters up for a quorum
- * @property {string[]} lackingReplica the other groups with a voter that is down, or has stopped following
+ * @property {string[]} lackingReplica the other groups with a voter that is down, has stopped following, or is being replaced
  * @property {Map<string, Placed>} placed by name, `default` first. Empty unless the cluster uses placement or zones
  */
 
@@ -47,13 +46,20 @@ function placedOf({ group, replicas = 0, voters = [], learners = [], planned_vot
 
 /** @param {AbortSignal} signal @returns {Promise<Changes>} */
 export async function loadChanges(signal) {
-  /** @type {{ nodes?: NodeState[], groups?: Changes['groups'], waiting?: Changes['waiting'], group_count: number,
-   *   placements?: GroupNodes[], groups_without_quorum?: string[], groups_lacking_replica?: string[],
-   *   zone_distances?: ZoneDistances[] }} */
+  return changesOf(await call('/quorate/v1/Members/Changes', {}, { signal }));
+}
+
+/**
+ * @param {{ nodes?: NodeState[], groups?: Changes['groups'], group_count: number,
+ *   placements?: GroupNodes[], groups_without_quorum?: string[], groups_lacking_replica?: string[],
+ *   zone_distances?: ZoneDistances[] }} response
+ * @returns {Changes}
+ */
+export function changesOf(response) {
   const {
-    nodes = [], groups = [], waiting = [], group_count, placements = [], groups_without_quorum = [], groups_lacking_replica = [],
+    nodes = [], groups = [], group_count, placements = [], groups_without_quorum = [], groups_lacking_replica = [],
     zone_distances = [],
-  } = await call('/quorate/v1/Members/Changes', {}, { signal });
+  } = response;
   const placed = placements.map(placedOf)
     .sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
   return {
@@ -61,7 +67,6 @@ export async function loadChanges(signal) {
       // The collator treats "a1" and "a01" as equal, but the nodes of a zone must stay together.
       .sort((a, b) => byName(a.zone, b.zone) || a.zone.localeCompare(b.zone) || byName(a.name, b.name)),
     groups,
-    waiting,
     distances: zone_distances,
     groupCount: group_count,
     withoutQuorum: groups_without_quorum,
@@ -78,13 +83,6 @@ export function zoneName(zone) {
 /** @param {{ names: string[] }} zones */
 export function zoneList({ names }) {
   return names.map(visibleName).join(', ');
-}
-
-/** What happens to the replicas of a node that is down; undefined if they stay. @param {NodeState | undefined} node */
-export function fateOf(node) {
-  if (node?.dead_in_millis === undefined) return undefined;
-  const left = Number(node.dead_in_millis);
-  return left ? `its replicas move in ${duration(left / 1000)}` : 'it counts as dead, so its replicas move';
 }
 
 /** @param {Placed} group */

@@ -16,11 +16,13 @@ function tile(title, figure, details, level) {
 
 /** @param {Changes} changes */
 function ofNodes({ nodes }) {
-  const down = nodes.filter((node) => !node.is_up);
+  const absent = nodes.filter((node) => !node.is_up);
+  const down = absent.filter((node) => node.stage !== 'ADDED' && node.stage !== 'LEAVING');
+  const awaited = absent.filter((node) => node.stage === 'ADDED');
   const drained = nodes.filter((node) => node.is_drained);
-  const details = Object.entries({ down, drained }).filter(([, those]) => those.length > 0)
+  const details = Object.entries({ down, awaited, drained }).filter(([, those]) => those.length > 0)
     .map(([state, those]) => `${state}: ${some(those.map((node) => node.name))}`);
-  return tile('Nodes up', `${nodes.length - down.length} of ${nodes.length}`, details.join('; '), down.length > 0 && 'warn');
+  return tile('Nodes up', `${nodes.length - absent.length} of ${nodes.length}`, details.join('; '), absent.length > 0 && 'warn');
 }
 
 /** @param {string} title @param {string[]} names @param {number} all @param {'warn' | 'bad'} level */

@@ -345,9 +345,13 @@ class MaintenanceIT {
 
   // Quota and alarms
 
+  /// With this flag, a full group needs the same steps as in etcd.
+  private static final String KEEP_ALL = "--auto-compaction-retention=0";
+
   @Test
   void writesContinueAfterFreeingSpace() throws Exception {
-    try (var cluster = Cluster.of(1, "quota", "--quota-backend-bytes=40000000").startAll();
+    try (var cluster =
+            Cluster.of(1, "quota", "--quota-backend-bytes=40000000", KEEP_ALL).startAll();
         var node = Node.at(cluster.endpoint(1))) {
       var endpoint = cluster.endpoint(1);
       assertThatThrownBy(
@@ -365,7 +369,8 @@ class MaintenanceIT {
       assertThat(page(endpoint, "/health")).contains("ALARM NOSPACE");
       var status = Cluster.run(Cluster.quorate("status", "--endpoints=" + endpoint));
       assertThat(status.exit()).isEqualTo(1);
-      assertThat(status.err()).contains("alarm NOSPACE of n1", "writes are refused");
+      assertThat(status.err())
+          .contains("The group default takes", "the alarm NOSPACE refuses puts");
       out(etcdctl(endpoint, "del", "--prefix", "key/"));
       long revision = node.status().getHeader().getRevision();
       out(etcdctl(endpoint, "compact", "--physical", Long.toString(revision)));
@@ -379,7 +384,8 @@ class MaintenanceIT {
 
   @Test
   void fullGroupIsShownWithoutNamingIt() throws Exception {
-    try (var cluster = Cluster.of(1, "full-group", "--quota-backend-bytes=300000").startAll();
+    try (var cluster =
+            Cluster.of(1, "full-group", "--quota-backend-bytes=300000", KEEP_ALL).startAll();
         var quorate = QuorateClient.connect(cluster.endpoint(1));
         var big = quorate.inGroup("big")) {
       quorate.groups().create("big");
@@ -401,9 +407,7 @@ class MaintenanceIT {
       assertThat(status.exit()).isEqualTo(1);
       assertThat(status.err())
           .contains(
-              "alarm NOSPACE of n1 in group big: ",
-              "quorate compact REVISION --group big",
-              "quorate alarm disarm --group big");
+              "The group big takes ", "the alarm NOSPACE ", "quorate alarm disarm --group big");
       assertThat(run(cluster, "status", "--group=default").exit()).isZero();
       assertThat(run(cluster, "alarm", "list", "-o=json").out())
           .contains("\"type\":\"NOSPACE\",\"group\":\"big\"");

@@ -106,7 +106,7 @@ class HostileClientIT {
           EtcdMove/Takeovers Groups/Create Groups/Configure Groups/Delete Groups/BeginRestore
           Groups/ContinueRestore Groups/FinishRestore Groups/CancelRestore Groups/Recover Groups/List
           Groups/Switch Groups/MoveLeader Groups/Overview Groups/Activity Sessions/Open
-          Sessions/Settle Sessions/Acknowledge Members/Replace Members/Changes Members/Drain
+          Groups/Health Sessions/Settle Sessions/Acknowledge Members/Replace Members/Changes Members/Drain
           Members/Retire Dev/List Dev/Stop Dev/Start Backups/Save Transactions/Commit
           Transactions/Reserve Transactions/List Transactions/Resolve Queues/Enter Queues/Await
           EtcdMove/Tenant Groups/Top Users/LogOut Users/Permissions Health/Check Health/Watch

@@ -3,6 +3,7 @@ package io.quorate.system.pages;
 import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.Cluster;
 import io.quorate.system.Dev;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -43,6 +44,39 @@ class DevConsoleIT {
     browser.awaitText("#connection", "Live");
     browser.awaitText("#nodes", "leader");
     return browser.text("#groups [data-label=Leader]");
+  }
+
+  @Test
+  void replacedNodeStartsEmpty(@TempDir Path directory) throws Exception {
+    try (var dev = new Dev(directory, "--client-port=" + firstPort)) {
+      dev.awaitReady();
+      var page = new ConsolePage(browser, originOf("n1"));
+      page.open("cluster");
+      browser.awaitText("#problems", "No problems");
+      browser.click("#nodes button", "Stop… n3");
+      page.confirm("Dev/Stop");
+      browser.awaitText("#problems", "n3 does not answer");
+      browser.click("#nodes button", "Replace… n3");
+      page.confirm("member replace n3", "The replacement is recorded.");
+
+      browser.awaitText("#problems", "The new member n3 waits for its node");
+      browser.awaitTrue("document.querySelectorAll('#nodes tbody tr').length === 3");
+      assertThat(browser.text("#problems"))
+          .contains("One more failure stops the cluster", "an empty data directory")
+          .doesNotContain("does not answer");
+      page.looksRight("replacement");
+      var status = Cluster.run(Cluster.quorate("status", "--endpoints=127.0.0.1:" + firstPort));
+      assertThat(status.out()).contains("lacking a replica: default");
+      assertThat(status.err()).contains("One more failure stops the cluster");
+
+      browser.click("#nodes button", "Start… n3");
+      browser.awaitText("dialog", "an empty data directory");
+      page.confirm("Dev/Start");
+      browser.awaitText("#problems", "No problems");
+      browser.awaitText("#summary", "3 of 3");
+      assertThat(browser.problems()).isEmpty();
+      dev.interrupt();
+    }
   }
 
   @Test

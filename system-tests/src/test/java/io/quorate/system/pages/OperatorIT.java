@@ -175,9 +175,11 @@ class OperatorIT {
     page.awaitRow("#groups", "default", "5 of 6");
     assertThat(browser.text("#summary li:nth-child(3)")).contains("lacking a replica", "default");
 
-    assertThat(run("root", "status").out())
+    var status = run("root", "status");
+    assertThat(status.err()).contains("n6 does not answer: its replicas move in 9 min");
+    assertThat(status.out())
         .contains("5 of 6 nodes up", "lacking a replica: default", "(zone)")
-        .containsPattern("n6 has been down for \\d+ s: its replicas move in 9 min");
+        .containsPattern("n6 has been down for \\d+ s");
   }
 
   private void drain(ConsolePage page) throws Exception {

@@ -125,7 +125,7 @@ class TenantConsoleIT {
     root.groups().configure("logs", GroupOptions.NONE.quota(1 << 20));
     var random = new Random(1);
     for (int i = 0; i < 9; i++) {
-      var incompressible = new byte[100_000];
+      var incompressible = new byte[108_000];
       random.nextBytes(incompressible);
       logs.put(Put.of(ByteSequence.of("debug/" + i), ByteSequence.of(incompressible)));
     }
@@ -137,7 +137,7 @@ class TenantConsoleIT {
 
     var endpoints = "--endpoints=" + cluster.addresses().getFirst();
     var status = Cluster.run(Cluster.quorate("status", endpoints, "--user=lea:" + PASSWORD));
-    assertThat(status.err()).contains("of its quota of 1.0 MiB: quorate group measure logs");
+    assertThat(status.err()).contains("of its quota of 1.0 MiB", "quorate group measure logs");
     assertThat(status.exit()).isZero();
     root.groups().delete("logs");
   }

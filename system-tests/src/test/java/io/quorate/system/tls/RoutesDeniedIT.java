@@ -60,7 +60,12 @@ class RoutesDeniedIT {
   /// The methods that any user may call. The test's requests to them name no key, and no lease,
   /// session or transaction that exists.
   private static final Set<String> FOR_ANY_USER =
-      Set.of("Groups/List", "Groups/Overview", "Groups/Activity", "Transactions/Resolve");
+      Set.of(
+          "Groups/List",
+          "Groups/Overview",
+          "Groups/Activity",
+          "Groups/Health",
+          "Transactions/Resolve");
 
   /// The methods for a tenant's administrator. They concern the caller's own tenant, whichever
   /// group the call names.

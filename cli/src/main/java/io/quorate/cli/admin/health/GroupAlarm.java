@@ -8,7 +8,6 @@ import io.quorate.client.Alarm;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -40,8 +39,8 @@ public record GroupAlarm(String group, Alarm alarm) {
     return failure.code().equals("UNIMPLEMENTED");
   }
 
-  boolean isOfDefault() {
-    return group.equals(GroupEntry.DEFAULT);
+  public String describe() {
+    return "alarm %s of %s in group %s".formatted(alarm.type(), Text.id(alarm.nodeId()), group);
   }
 
   public JsonObject json() {

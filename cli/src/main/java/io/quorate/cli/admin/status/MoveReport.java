@@ -5,17 +5,11 @@ import com.google.gson.JsonPrimitive;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
 import io.quorate.client.MoveStatus;
-import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.following.Following;
-import java.time.Duration;
 import java.util.List;
 
 /// Shows the groups that follow an etcd.
 record MoveReport(List<MoveStatus> moves) {
-  /// After this time without a report, the group counts as receiving no updates. `quorate move
-  /// follow` reports every few seconds.
-  private static final Duration SILENCE = Duration.ofSeconds(30);
-
   List<String> lines() {
     return moves.stream()
         .map(move ->
@@ -39,24 +33,6 @@ record MoveReport(List<MoveStatus> moves) {
   private static boolean isCuttingOver(MoveStatus move) {
     return List.of(Following.Phase.PAUSED.label(), Following.Phase.STOPPING.label())
         .contains(move.phase());
-  }
-
-  List<String> warnings() {
-    return moves.stream()
-        .filter(move -> !isCuttingOver(move) && move.sinceReport().compareTo(SILENCE) > 0)
-        .map(move ->
-            "the group %s receives no updates from etcd: check that quorate move follow%s runs"
-                .formatted(move.name(), GroupEntry.option(move.name())))
-        .toList();
-  }
-
-  List<String> problems() {
-    return moves.stream()
-        .filter(MoveReport::isCuttingOver)
-        .map(move ->
-            "neither etcd nor the group %1$s may take writes now: finish with quorate move cut-over%2$s, or run quorate move undo%2$s"
-                .formatted(move.name(), GroupEntry.option(move.name())))
-        .toList();
   }
 
   JsonArray json() {

@@ -3,7 +3,6 @@ package io.quorate.cli.admin.status;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.quorate.cli.admin.health.GroupHealth;
 import io.quorate.cli.admin.health.MemberNames;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
@@ -11,11 +10,9 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.Changes;
 import io.quorate.client.Placement;
-import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -124,87 +121,6 @@ final class PlacementMap {
       words.add("down");
     }
     return String.join(",", words);
-  }
-
-  List<String> warnings() {
-    var lines = new ArrayList<>(neededZones());
-    lines.addAll(doubtfulZones());
-    var lost = groups.stream().filter(this::lacksMajority).map(Placement.Group::name).toList();
-    if (placement.groups().stream().anyMatch(group -> isDefault(group) && lacksMajority(group))) {
-      // If the group default has no quorum, none of the other groups can be recovered on its own,
-      // and this map may be outdated.
-      lines.add(
-          "too many voters of default are down: start them, or see \"A lost quorum\" in"
-              + " docs/operations/recovery.md if their data are lost");
-    } else if (!lost.isEmpty()) {
-      lines.add(
-          "too many voters are down in %s %s: start them, or see quorate group recover if their data are lost"
-              .formatted(lost.size() == 1 ? "group" : "groups", GroupHealth.names(lost)));
-    }
-    return lines;
-  }
-
-  private static boolean isDefault(Placement.Group group) {
-    return group.name().equals(GroupEntry.DEFAULT);
-  }
-
-  private boolean lacksMajority(Placement.Group group) {
-    var down =
-        group.voters().stream()
-            .flatMap(voter -> placement.changes().node(voter).stream())
-            .filter(node -> !node.isUp());
-    return 2 * down.count() >= group.voters().size();
-  }
-
-  /// Returns warnings about zones that are probably mistakes in the flags of nodes.
-  private List<String> doubtfulZones() {
-    var lines = new ArrayList<String>();
-    var zones =
-        placement.nodes().stream()
-            .map(Placement.Node::zone)
-            .filter(zone -> !zone.isEmpty())
-            .distinct()
-            .sorted()
-            .toList();
-    var without =
-        placement.changes().nodes().stream()
-            .filter(
-                node -> node.isUp() && node.stage() == Changes.Stage.MEMBER && zone(node).isEmpty())
-            .map(PlacementMap::name)
-            .toList();
-    if (!zones.isEmpty() && !without.isEmpty()) {
-      lines.add(
-          "the nodes without --zone count as one further zone: " + GroupHealth.names(without));
-    }
-    var spellings = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
-    for (var zone : zones) {
-      var other = spellings.putIfAbsent(zone, zone);
-      if (other != null) {
-        lines.add(
-            "%s and %s count as two zones: check --zone"
-                .formatted(Text.cell(ByteSequence.of(other)), Text.cell(ByteSequence.of(zone))));
-      }
-    }
-    return lines;
-  }
-
-  /// One line for each zone whose loss would cost a group its quorum.
-  private List<String> neededZones() {
-    var byZone = new TreeMap<String, List<String>>();
-    for (var group : groups) {
-      for (var zone : group.neededZones()) {
-        byZone.computeIfAbsent(zone, _ -> new ArrayList<>()).add(group.name());
-      }
-    }
-    var lines = new ArrayList<String>();
-    byZone.forEach((zone, names) ->
-        lines.add(
-            "%s %s would not survive the loss of zone %s"
-                .formatted(
-                    names.size() == 1 ? "group" : "groups",
-                    GroupHealth.names(names),
-                    Text.cell(ByteSequence.of(zone)))));
-    return lines;
   }
 
   JsonObject json() {

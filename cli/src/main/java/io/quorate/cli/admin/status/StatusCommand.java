@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
       "A line says when the last corruption check of the group ended, if a node knows that.",
       "Each tree of ZooKeeper's clients gets a line with its sessions and znodes.",
       "Each group that follows an etcd gets a line with that etcd and the lag.",
-      "Warnings, such as for certificates that expire soon or a group that nears its quota, do not"
-          + " change the exit code.",
+      "A node judges the cluster's health, and names the remedies. Its warnings, such as for a node"
+          + " that is down or a group that nears its quota, do not change the exit code.",
       "With --group, it shows only the replicas and problems of that group."
     },
     exitCodeList = {

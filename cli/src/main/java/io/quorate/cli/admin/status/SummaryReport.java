@@ -91,25 +91,12 @@ final class SummaryReport {
     }
   }
 
-  private String describe(Changes.Node node, ClusterSummary.Node state) {
+  private static String describe(Changes.Node node, ClusterSummary.Node state) {
     var absence =
         state.downFor().isZero()
             ? " is down"
             : " has been down for " + Text.duration(state.downFor());
-    var then =
-        state
-            .deadIn()
-            .map(left ->
-                left.isZero()
-                    ? ": it counts as dead, so its replicas move"
-                    : ": its replicas move in " + Text.duration(left));
-    return MemberNames.nameOrId(node.member())
-        + absence
-        + then.map(text ->
-                summary.withoutQuorum().isEmpty()
-                    ? text
-                    : text + ", except in groups without a quorum")
-            .orElse("");
+    return MemberNames.nameOrId(node.member()) + absence;
   }
 
   private static String describe(ClusterSummary.Move move) {

@@ -6,9 +6,10 @@ import io.quorate.cli.admin.health.MemberNames;
 import io.quorate.cli.admin.health.MissingReplicas;
 import io.quorate.cli.options.ClusterOptions;
 import io.quorate.cli.output.Failures;
-import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
+import io.quorate.client.ByteSequence;
 import io.quorate.client.Changes;
+import io.quorate.client.Finding;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.LocalReadsStatus;
 import io.quorate.client.MoveStatus;
@@ -16,7 +17,6 @@ import io.quorate.client.NodeStatus;
 import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.client.QuotaStatus;
 import io.quorate.client.TreeStatus;
 import io.quorate.client.ZoneDistance;
 import java.time.Duration;
@@ -26,15 +26,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Asks the nodes for everything that `quorate status` shows.
 final class Survey {
-  /// The share of its quota above which a group gets a warning, as in the console.
-  private static final double NEARLY_FULL = 0.9;
-
   private static final Placement UNKNOWN =
       new Placement(new Changes(List.of(), List.of(), 0), List.of(), List.of());
 
@@ -149,40 +145,38 @@ final class Survey {
       view.problems().addAll(answer.problems);
     }
     view.addProblems(missing.problems(client, !rows.isEmpty()));
-    view.addProblems(
-        view.groups()
-            .describeAlarms(
-                id -> nameOf(id, view.rows()), trees.stream().map(TreeStatus::name).toList()));
-    view.warnings().addAll(view.map().warnings());
-    view.warnings().addAll(view.moves().warnings());
-    view.addProblems(view.moves().problems());
-    view.warnings().addAll(waitingGroups(client, rows, placement));
-    view.warnings().addAll(nearlyFullGroups(client, rows, answers));
+    addFindings(client, view);
     return view;
   }
 
-  /// Warnings about groups that are near their quota. A group with an alarm is left out, because it
-  /// is listed among the problems.
-  private List<String> nearlyFullGroups(
-      QuorateClient client, List<Row> rows, List<Answer> answers) {
-    var alarmed =
-        answers.stream()
-            .flatMap(answer -> answer.groups.stream())
-            .filter(group -> !group.alarms().isEmpty())
-            .map(GroupStatus::name)
-            .collect(Collectors.toSet());
-    return askFurthest(client, rows, node -> node.groups().quotas(), List.<QuotaStatus>of())
-        .stream()
-        .filter(each -> cluster.covers(each.group()) && !alarmed.contains(each.group()))
-        .filter(each -> each.usedBytes() > NEARLY_FULL * each.quotaBytes())
-        .map(each ->
-            "the group %s takes %s of its quota of %s: quorate group measure %s shows what fills it"
-                .formatted(
-                    each.group(),
-                    Table.bytes(each.usedBytes()),
-                    Table.bytes(each.quotaBytes()),
-                    each.group()))
-        .toList();
+  /// Adds the findings of one node about the cluster. Each node has reported on itself already. An
+  /// etcd and a node of the previous release do not judge, so only their alarms are listed.
+  private void addFindings(QuorateClient client, View view) {
+    var group = cluster.coversAll() ? "" : cluster.groupName();
+    Optional<List<Finding>> findings =
+        askFurthest(
+            client,
+            view.rows(),
+            node -> Optional.of(node.groups().health(group)),
+            Optional.empty());
+    if (findings.isEmpty()) {
+      view.addProblems(view.groups().alarms().stream().map(GroupAlarm::describe).toList());
+    }
+    for (var finding : findings.orElse(List.of())) {
+      if (finding.isOfNode()) {
+        continue;
+      }
+      var commands = String.join("; ", finding.commands());
+      var line =
+          Text.cell(
+              ByteSequence.of(
+                  String.join(" ", finding.what(), finding.remedy(), commands).strip()));
+      if (finding.severity() == Finding.Severity.OUTAGE) {
+        view.addProblems(List.of(line));
+      } else {
+        view.warnings().add(line);
+      }
+    }
   }
 
   private RunningNodes runningNodes(QuorateClient client, List<Answer> answers) {
@@ -263,32 +257,15 @@ final class Survey {
     return answer.groups.stream().filter(group -> !lacking.contains(group.name())).toList();
   }
 
-  /// Returns one line for each reason why groups are waiting to move their replicas.
-  private List<String> waitingGroups(QuorateClient client, List<Row> rows, Placement placement) {
-    if (placement.groups().isEmpty()) {
-      return List.of();
-    }
-    var byReason = new TreeMap<String, List<String>>();
-    for (var group :
-        askFurthest(
-            client, rows, node -> node.membership().waitingGroups(), List.<Changes.Group>of())) {
-      if (cluster.covers(group.name())) {
-        byReason.computeIfAbsent(group.description(), _ -> new ArrayList<>()).add(group.name());
-      }
-    }
-    var lines = new ArrayList<String>();
-    byReason.forEach((reason, names) ->
-        lines.add(
-            (names.size() == 1 ? "group %s waits: %s" : "groups %s wait: %s")
-                .formatted(GroupHealth.names(names), reason)));
-    return List.copyOf(lines);
-  }
-
   /// Sends a question to the node that has applied the most entries, because the other nodes may
-  /// not have seen recent changes.
+  /// not have seen recent changes. Nodes that know no leader come last, because they may be cut
+  /// off.
   private static <T> T askFurthest(
       QuorateClient client, List<Row> rows, Function<QuorateClient, T> question, T otherwise) {
-    var furthestFirst = Comparator.comparingLong((Row row) -> row.replica().applied()).reversed();
+    var furthestFirst =
+        Comparator.comparing((Row row) -> row.replica().leaderNodeId() != 0)
+            .thenComparingLong(row -> row.replica().applied())
+            .reversed();
     for (var row : rows.stream().sorted(furthestFirst).toList()) {
       try {
         return question.apply(client.only(client.addresses().indexOf(row.endpoint())));
@@ -347,13 +324,5 @@ final class Survey {
         replica.sizeOnDisk(),
         replica.applied(),
         hasLeader ? client.maintenance().alarms() : List.of());
-  }
-
-  private static String nameOf(long id, List<Row> rows) {
-    return rows.stream()
-        .filter(row -> row.node().nodeId() == id)
-        .map(row -> row.node().name())
-        .findFirst()
-        .orElseGet(() -> Text.id(id));
   }
 }

@@ -17,53 +17,11 @@ class GroupHealthTest {
     return new GroupStatus(name, "raft", leader, 1, 0, applied, List.of(alarms));
   }
 
-  private List<String> alarms() {
-    return health.describeAlarms(id -> "n" + id, List.of("tree"));
-  }
-
   @Test
   void healthyGroupsHaveNoProblems() {
     assertThat(health.add(List.of(group("default", 1, 5), group("big", 2, 5)))).isEmpty();
     assertThat(health.leaderless()).isEmpty();
-    assertThat(alarms()).isEmpty();
-  }
-
-  @Test
-  void adviceNamesTheGroup() {
-    health.add(List.of(group("default", 1, 5, NO_SPACE), group("big", 2, 5, NO_SPACE)));
-    assertThat(alarms())
-        .containsExactly(
-            "alarm NOSPACE of n1 in group big: storage has reached its quota, and writes are"
-                + " refused until you run quorate alarm disarm --group big. If the group is still"
-                + " at its quota, first raise that with quorate group set, or delete keys and run"
-                + " quorate compact REVISION --group big. For the log of a machine, only a higher"
-                + " quota helps",
-            "alarm NOSPACE of n1: storage has reached its quota, and writes are refused until you"
-                + " run quorate alarm disarm. If the group is still at its quota, first raise that"
-                + " with quorate group set, or delete keys and run quorate compact REVISION. For"
-                + " the log of a machine, only a higher quota helps");
-  }
-
-  @Test
-  void differingReplicaIsNamedWithItsGroup() {
-    health.add(List.of(group("big", 1, 5, new Alarm(2, "CORRUPT"))));
-    assertThat(alarms())
-        .containsExactly(
-            "alarm CORRUPT of n2 in group big: the data of this node differ from those of the"
-                + " majority, and writes are refused. Stop it, and start it with an empty data"
-                + " directory. Then run quorate member replace n2 and quorate alarm disarm --group"
-                + " big");
-  }
-
-  @Test
-  void replicasWithoutAMajorityAreCompared() {
-    health.add(List.of(group("big", 1, 5, new Alarm(0, "CORRUPT"))));
-    assertThat(alarms())
-        .containsExactly(
-            "alarm CORRUPT of n0 in group big: the nodes hold different data (compare them with"
-                + " quorate hashkv --group big), and writes are refused. Stop each wrong node, and"
-                + " start it with an empty data directory. Then run quorate member replace NAME and"
-                + " quorate alarm disarm --group big");
+    assertThat(health.alarms()).isEmpty();
   }
 
   @Test

@@ -48,21 +48,6 @@ class PlacementDisplayTest {
             "default       o        v   L   v",
             "orders        v-       o+  L   v",
             "(all groups)  2        2   2   2");
-    assertThat(map.warnings()).containsExactly("group orders would not survive the loss of zone b");
-  }
-
-  @Test
-  void missingAndMisspeltZonesGetAWarning() {
-    var zones = List.of("a", "A", "b", "");
-    var nodes =
-        IntStream.range(0, 4)
-            .mapToObj(i -> new Placement.Node(i + 1, zones.get(i), false, 1))
-            .toList();
-    var placement = new Placement(of(List.of()).changes(), nodes, List.of(DEFAULT));
-    assertThat(new PlacementMap(placement, _ -> true).warnings())
-        .containsExactly(
-            "the nodes without --zone count as one further zone: n4",
-            "A and a count as two zones: check --zone");
   }
 
   @Test
@@ -76,16 +61,6 @@ class PlacementDisplayTest {
         .singleElement()
         .asString()
         .contains("only 3 of the 5 replicas");
-  }
-
-  @Test
-  void groupWithoutAMajorityGetsAdvice() {
-    var voters = List.of(2L, 3L);
-    var pair = new Placement.Group("pair", 2, voters, List.of(), voters, List.of());
-    assertThat(new PlacementMap(of(List.of(DEFAULT, pair)), _ -> true).warnings())
-        .singleElement()
-        .asString()
-        .contains("down in group pair", "quorate group recover");
   }
 
   @Test

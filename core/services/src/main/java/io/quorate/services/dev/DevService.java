@@ -10,6 +10,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the calls that list, stop and start nodes to a [NodeControl]. An ordinary server has no
@@ -24,9 +25,23 @@ public final class DevService {
                   service.answer(reply, it -> it.stop(node.getName()))),
           ApiMethod.of(DevGrpc.getStartMethod(), Scope.CLUSTER, Effect.CONTROLS_CLUSTER, Right.ROOT)
               .unary((service, _, node, reply) ->
-                  service.answer(reply, it -> it.start(node.getName()))));
+                  service.answer(
+                      reply,
+                      it -> it.start(node.getName(), service.isReplaced.test(node.getName())))));
 
+  private final Predicate<String> isReplaced;
   private @Nullable NodeControl control;
+
+  /// Creates a service that refuses all calls until it gets a [NodeControl].
+  ///
+  /// @param isReplaced whether the member with a name is a replacement that waits for its node
+  public DevService(Predicate<String> isReplaced) {
+    this.isReplaced = isReplaced;
+  }
+
+  public boolean isInUse() {
+    return control != null;
+  }
 
   public void use(NodeControl given) {
     control = given;

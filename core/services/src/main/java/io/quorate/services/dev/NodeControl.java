@@ -15,6 +15,7 @@ public interface NodeControl {
 
   /// Begins to start the named node.
   ///
+  /// @param isReplaced whether the member was replaced, so that the node's data must be deleted
   /// @return the reason for a refusal; empty if the start has begun
-  Optional<String> start(String name);
+  Optional<String> start(String name, boolean isReplaced);
 }

@@ -27,6 +27,7 @@ import io.quorate.store.cluster.directory.GroupLimits;
 import io.quorate.store.cluster.directory.Placement;
 import io.quorate.store.etcd.command.GroupKind;
 import java.util.ArrayList;
+import java.util.function.Consumer;
 
 /// Lists the groups that a caller may use, with the state of their replicas on this node. For a
 /// placed group without a replica here, a voter reports the state.
@@ -58,14 +59,16 @@ public final class GroupListService {
   }
 
   private void list(Rpc.Metadata metadata, ListGroupsRequest request, Rpc.Reply reply) {
+    Runnable answer = () -> list(metadata.caller(), list -> reply.complete(list.toBuilder()));
     if (request.getSerializable()) {
-      list(metadata.caller(), reply);
+      answer.run();
     } else {
-      served.afterBarrier(reply, () -> groups.whenCurrent(() -> list(metadata.caller(), reply)));
+      served.afterBarrier(reply, () -> groups.whenCurrent(answer));
     }
   }
 
-  private void list(Caller caller, Rpc.Reply reply) {
+  /// Lists the groups that a caller may use, as this node knows them.
+  public void list(Caller caller, Consumer<ListGroupsResponse> then) {
     var store = served.store();
     var rights = caller.permit().rights();
     var owners = store.policy().owners();
@@ -89,7 +92,7 @@ public final class GroupListService {
     var elsewhere = new ArrayList<>(response.getGroupsBuilderList());
     elsewhere.removeIf(
         each -> !store.plan().topology().isInUse() || groups.named(each.getName()) != null);
-    Countdown.forAll(elsewhere, this::askVoter, () -> reply.complete(response));
+    Countdown.forAll(elsewhere, this::askVoter, () -> then.accept(response.build()));
   }
 
   /// Asks a voter for the status of a group. If none answers, the group is shown without a leader.

@@ -10,6 +10,7 @@ import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.api.quorate.ReplicaLag;
 import io.quorate.base.Bytes;
+import io.quorate.consensus.Quorum;
 import io.quorate.node.Node;
 import io.quorate.node.messages.NodeProgress;
 import io.quorate.services.groups.ServedGroup;
@@ -25,6 +26,7 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Shows which replicas lag or have moved, why leaders have changed, and what is busy.
 public final class OverviewService {
@@ -90,7 +92,12 @@ public final class OverviewService {
   }
 
   private void overview(Rpc.Metadata metadata, OverviewRequest request, Rpc.Reply reply) {
-    positions.share(byNode -> reply.complete(response(metadata.caller(), byNode)));
+    overview(metadata.caller(), response -> reply.complete(response.toBuilder()));
+  }
+
+  /// Gives the overview of the groups that a caller may use, within half an election timeout.
+  public void overview(Caller caller, Consumer<OverviewResponse> then) {
+    positions.share(byNode -> then.accept(response(caller, byNode).build()));
   }
 
   private OverviewResponse.Builder response(Caller caller, Map<Long, NodeProgress> byNode) {
@@ -105,6 +112,9 @@ public final class OverviewService {
             .join(byNode, new TreeSet<>(groups.values()), caller.permit().rights().isRoot())
             .toBuilder()
             .setHeader(served.header(served.store().revision()))
+            .setLacksQuorum(
+                !Quorum.ofElectedTerms(served.group().replica().era())
+                    .suffices(voter -> node.isReachable(voter.node())))
             .addAllEvents(history.latest(node.now(), group -> groups.containsKey((long) group)));
     for (var each : node.members().nodes().values()) {
       var progress = byNode.get(each.id());

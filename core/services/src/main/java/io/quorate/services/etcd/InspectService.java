@@ -5,7 +5,6 @@ import io.quorate.api.quorate.InspectStatusResponse;
 import io.quorate.api.quorate.PeerStatus;
 import io.quorate.api.quorate.ReplicaStatus;
 import io.quorate.base.Bytes;
-import io.quorate.node.Fitness;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Effect;
@@ -50,6 +49,7 @@ final class InspectService {
   private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var node = served.node();
     var self = node.members().nodes().get(node.id());
+    var trouble = NodeTrouble.of(served);
     var response =
         InspectStatusResponse.newBuilder()
             .setVersion(version)
@@ -58,32 +58,12 @@ final class InspectService {
             .setName(self == null ? "" : self.name())
             .setIncarnation(node.incarnation())
             .addReplicas(replica())
-            .addAllRefusals(node.refusedBy().values());
-    var why = node.outOfService();
-    var disks = node.diskStates();
-    if (disks.hangs()) {
-      response.addProblems(disks.describeHang());
-    } else if (why != null
-        && node.refusedBy().isEmpty()
-        && node.group().fitness() != Fitness.DISK_FULL) {
-      response.addRefusals(why);
-    }
-    if (disks.isFull(node.id())) {
-      response.addProblems(disks.describeFull(node.id()));
-    }
-    if (served.group().fitness() == Fitness.BEHIND) {
-      response.addProblems(
-          "its replica of the group %s is catching up, and serves no clients"
-              .formatted(served.name()));
-    }
-    var rights = metadata.caller().permit().rights();
-    if (!rights.hasHome()) {
-      // A tenant gets no warnings, because it cannot act on them.
-      // A caller that is neither a user nor trusted gets none of the warnings meant for root,
-      // because they name znodes that ACLs may hide from that caller.
-      boolean isStranger =
-          metadata.caller().permit().user() == null && !metadata.credentials().isTrusted();
-      addWarnings(isStranger ? Rights.NONE : rights, response);
+            .addAllRefusals(trouble.refusals())
+            .addAllProblems(trouble.ofDisk())
+            .addAllProblems(trouble.ofReplica());
+    // A tenant gets no warnings, because it cannot act on them.
+    if (!metadata.caller().permit().rights().hasHome()) {
+      addWarnings(NodeTrouble.rightsForWarnings(metadata), response);
     }
     reply.complete(response);
   }

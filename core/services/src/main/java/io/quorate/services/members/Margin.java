@@ -78,13 +78,15 @@ final class Margin {
 
   /// Whether a group keeps its quorum if a node stops. The result is also true if waiting would not
   /// help: if the group has all its voters but too few to spare one, or has no quorum anyway.
-  boolean canLose(Era era, long node) {
+  ///
+  /// @param awaitsVoter whether the group lacks a voter that its era does not show
+  boolean canLose(Era era, boolean awaitsVoter, long node) {
     var unreliable = unreliableVoters(era);
     var remaining = Placement.of(era).voters();
     remaining.removeAll(unreliable);
     remaining.remove(node);
     return !era.hasVoterOn(node)
-        || unreliable.stream().allMatch(voter -> voter == node)
+        || (!awaitsVoter && unreliable.stream().allMatch(voter -> voter == node))
         || !isQuorum(era, up)
         || isQuorum(era, remaining);
   }

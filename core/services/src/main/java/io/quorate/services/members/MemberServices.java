@@ -1,5 +1,6 @@
 package io.quorate.services.members;
 
+import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
@@ -46,6 +47,7 @@ public final class MemberServices {
   private final Steering steering;
   private final PlacerTask placer;
   private final Redundancy redundancy;
+  private final MembersService service;
 
   private ClusterPlan plan = ClusterPlan.NONE;
   private List<NodeEntry> nodes = List.of();
@@ -75,7 +77,8 @@ public final class MemberServices {
     this.redundancy = new Redundancy(node, store, this::confirmedEras, reports, info);
     new PlacementRequests(node, store, planner, placement.zone(), info).begin();
     var joins = new JoinService(ofDefault, planner, settings.peers());
-    ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins, placer));
+    this.service = new MembersService(ofDefault, planner, joins, placer);
+    ofDefault.offer(MembersService.METHODS, service);
     ofDefault.offer(RetireService.METHODS, new RetireService(ofDefault));
     ofDefault.offer(SwitchService.METHODS, new SwitchService(ofDefault, planner));
     node.handleJoins(joins);
@@ -117,6 +120,19 @@ public final class MemberServices {
     return store.groups().zoningOf(group).wantsLeaderIn(store.plan().topology().zoneOf(other));
   }
 
+  /// Describes the nodes and groups, as `Members/Changes` does.
+  ///
+  /// @param asksNodes whether to ask all nodes for their reports, or to go by this node's links
+  public void changes(boolean asksNodes, Consumer<ChangesResponse> then) {
+    Consumer<QuorumCheck> describe =
+        check -> then.accept(service.changes(check, GroupEntry.DEFAULT).build());
+    if (asksNodes) {
+      planner.survey(describe);
+    } else {
+      describe.accept(planner.estimate());
+    }
+  }
+
   public PlacerTask placer() {
     return placer;
   }
@@ -131,11 +147,14 @@ public final class MemberServices {
     return confirmedEras().values().stream().filter(era -> !hasQuorum(era)).count();
   }
 
-  /// The number of groups in the cluster with a voter that this node does not reach, or that has
-  /// stopped following.
+  /// The number of groups in the cluster with a voter that this node does not reach, that has
+  /// stopped following, or whose replacement does not vote yet.
   public long groupsLackingVoter() {
+    var vacancies = new Vacancies(store.plan(), store.groups());
     return confirmedEras().entrySet().stream()
-        .filter(group -> lacksVoter(group.getKey(), group.getValue()))
+        .filter(group ->
+            lacksVoter(group.getKey(), group.getValue())
+                || vacancies.awaitsReplacement(group.getKey(), group.getValue()))
         .count();
   }
 

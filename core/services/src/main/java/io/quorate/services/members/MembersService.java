@@ -26,6 +26,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.directory.Placement;
 import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.cluster.directory.Roles;
 import io.quorate.store.cluster.directory.Seat;
@@ -218,11 +219,16 @@ final class MembersService {
 
   private void changes(Rpc.Metadata metadata, ChangesRequest request, Rpc.Reply reply) {
     var name = request.getGroup().isEmpty() ? GroupEntry.DEFAULT : request.getGroup();
-    planner.survey(check -> {
-      var group = served.node().table().get(check.groups().numberOf(name).orElse(0));
-      var distances = ZoneReport.distances(served.node(), check.plan(), group);
-      reply.complete(changes(check).addAllZoneDistances(distances));
-    });
+    planner.survey(check -> reply.complete(changes(check, name)));
+  }
+
+  /// Describes the nodes and groups.
+  ///
+  /// @param name the group whose writes the distances describe
+  ChangesResponse.Builder changes(QuorumCheck check, String name) {
+    var group = served.node().table().get(check.groups().numberOf(name).orElse(0));
+    return changes(check)
+        .addAllZoneDistances(ZoneReport.distances(served.node(), check.plan(), group));
   }
 
   private ChangesResponse.Builder changes(QuorumCheck check) {
@@ -239,11 +245,13 @@ final class MembersService {
     }
     var reasons = placer.explain(check.up());
     addChange(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, check, reasons, response);
-    addIfWeakened(
-        Node.DEFAULT_GROUP, GroupEntry.DEFAULT, served.group().replica().era(), check, response);
+    var vacancies = new Vacancies(plan, check.groups());
+    var ofDefault = served.group().replica().era();
+    addIfWeakened(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, ofDefault, check, vacancies, response);
     for (var entry : check.groups().groups()) {
       addChange(entry.number(), entry.name(), check, reasons, response);
-      addIfWeakened(entry.number(), entry.name(), plan.confirmed(entry), check, response);
+      addIfWeakened(
+          entry.number(), entry.name(), plan.confirmed(entry), check, vacancies, response);
     }
     if (!plan.topology().equals(Topology.NONE)) {
       response.addAllPlacements(PlacementMessages.of(plan, check.groups()));
@@ -258,9 +266,7 @@ final class MembersService {
     if (!check.isUp(entry.id())) {
       state.setDownMillis(served.node().health().downNanos(entry.id()) / NANOS_PER_MILLI);
       if (roles.votesOn(entry.id()) > 0) {
-        placer
-            .deadInNanos(entry.id())
-            .ifPresent(left -> state.setDeadInMillis(left / NANOS_PER_MILLI));
+        placer.deadInNanos(entry.id()).ifPresent(left -> addFate(entry.id(), left, check, state));
       }
     }
     return state
@@ -283,6 +289,23 @@ final class MembersService {
         .setPlannedGroups(roles.plannedReplicasOn(entry.id()));
   }
 
+  /// Says when the replicas of a node that is down will move, and which of them cannot.
+  private void addFate(long node, long deadInNanos, QuorumCheck check, NodeState.Builder state) {
+    var reasons = placer.explainOnceDead(check.up());
+    for (int group : check.plan().topology().voters().keySet()) {
+      var reason = reasons.get(group);
+      var name = check.groups().nameOf(group);
+      if (name == null || !check.plan().of(group).confirmed().hasVoterOn(node)) {
+        continue;
+      }
+      if (reason != null && reason.kind().moves()) {
+        state.setDeadInMillis(deadInNanos / NANOS_PER_MILLI);
+      } else {
+        state.addUnmovableGroups(name);
+      }
+    }
+  }
+
   private static NodeState.Stage stageOf(NodeEntry entry, QuorumCheck check, Roles roles) {
     var seat = seatOf(entry, check);
     if (seat.isLeaving()) {
@@ -303,13 +326,26 @@ final class MembersService {
   }
 
   private void addIfWeakened(
-      int number, String name, Era era, QuorumCheck check, ChangesResponse.Builder response) {
-    var disks = served.node().fullDisks();
+      int number,
+      String name,
+      Era era,
+      QuorumCheck check,
+      Vacancies vacancies,
+      ChangesResponse.Builder response) {
     if (!check.hasQuorum(era)) {
       response.addGroupsWithoutQuorum(name);
-    } else if (!era.voters().stream()
-        .allMatch(voter -> check.isUp(voter.node()) && !disks.hasStopped(number, voter.node()))) {
+      return;
+    }
+    var disks = served.node().fullDisks();
+    var voters = Placement.of(era).voters();
+    boolean missesVoter = !voters.stream().allMatch(check::isUp);
+    if (missesVoter
+        || voters.stream().anyMatch(voter -> disks.hasStopped(number, voter))
+        || vacancies.awaitsReplacement(number, era)) {
       response.addGroupsLackingReplica(name);
+    }
+    if ((missesVoter || vacancies.awaitsVoter(number, era)) && !check.hasSpareVoter(era)) {
+      response.addGroupsAtRisk(name);
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.services.members;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
+import io.quorate.node.messages.NodeReport;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.NumberedChange;
 import io.quorate.services.groups.ServedGroup;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -149,6 +151,15 @@ final class Planner {
   /// no quorum.
   void survey(Consumer<QuorumCheck> then) {
     reports.collect(up -> then.accept(new QuorumCheck(plan(), store.groups(), node.members(), up)));
+  }
+
+  /// Like [#survey], but without asking the other nodes: those with a link count as up.
+  QuorumCheck estimate() {
+    var up = new TreeMap<Long, NodeReport>();
+    node.members().nodes().keySet().stream()
+        .filter(node::isReachable)
+        .forEach(each -> up.put(each, NodeReport.NONE));
+    return new QuorumCheck(plan(), store.groups(), node.members(), up);
   }
 
   /// Finds out which nodes are up, brings this node's directory up to date, and then lets `intent`

@@ -37,6 +37,13 @@ record QuorumCheck(
     return Quorum.ofElectedTerms(era).suffices(voter -> isUp(voter.node()));
   }
 
+  /// Whether a group keeps its quorum if any one of its voters fails.
+  boolean hasSpareVoter(Era era) {
+    var quorum = Quorum.ofElectedTerms(era);
+    return era.voters().stream()
+        .allMatch(lost -> quorum.suffices(voter -> isUp(voter.node()) && !voter.equals(lost)));
+  }
+
   /// Checks that enough voters of a group are up to decide a stop-sign.
   @Nullable Objection ofGroup(int number) {
     return ofEra(number, plan.of(number).confirmed());

@@ -68,11 +68,15 @@ public final class Redundancy {
     }
     reports.collect(answers -> {
       var margin = marginOf(answers);
+      var vacancies = new Vacancies(store.plan(), store.groups());
       var obstacle =
           findGroup(
               margin,
-              (_, era) ->
-                  era.voters().stream().anyMatch(voter -> !margin.canLose(era, voter.node())));
+              (group, era) -> {
+                boolean awaits = vacancies.awaitsReplacement(group, era);
+                return era.voters().stream()
+                    .anyMatch(voter -> !margin.canLose(era, awaits, voter.node()));
+              });
       if (obstacle.isEmpty() && !margin.isInSync(node.id())) {
         obstacle = Optional.of("this node is still catching up");
       }
@@ -162,7 +166,10 @@ public final class Redundancy {
               .map(each -> node.members().label(each.getKey()) + " is stopping too")
               .findFirst();
       var margin = marginOf(answers);
-      var obstacle = rival.or(() -> findGroup(margin, (_, era) -> !margin.canLose(era, node.id())));
+      var vacancies = new Vacancies(store.plan(), store.groups());
+      BiPredicate<Integer, Era> needsNode =
+          (group, era) -> !margin.canLose(era, vacancies.awaitsReplacement(group, era), node.id());
+      var obstacle = rival.or(() -> findGroup(margin, needsNode));
       if (obstacle.isEmpty() && !wasBlocked) {
         then.run();
         return;

@@ -201,6 +201,15 @@ public final class PlacerTask {
         : new TreeMap<>();
   }
 
+  /// Like [#explain], but as if all nodes that are down counted as dead already.
+  public Map<Integer, Reason> explainOnceDead(Map<Long, NodeReport> reports) {
+    var now = situation();
+    var dead = now.plan.nodes(Seat::hasJoined);
+    dead.removeIf(reports::containsKey);
+    return Placer.explain(
+        viewOf(new Situation(now.plan, now.groups, now.down, dead, now.full), reports));
+  }
+
   /// The time until a node that is down counts as dead: 0 if it already does, and empty if it never
   /// will.
   public OptionalLong deadInNanos(long other) {

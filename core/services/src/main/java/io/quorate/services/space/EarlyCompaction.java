@@ -69,7 +69,7 @@ final class EarlyCompaction {
   }
 
   private void makeRoom(GroupTasks.Done done) {
-    if (isNeeded() && !SpaceAlarms.hasRoom(stored, limitBytes.getAsLong())) {
+    if (isNeeded() && !Quota.hasRoom(stored.store().disk().bytesInUse(), limitBytes.getAsLong())) {
       step(FIRST_SHIFT, advanced -> done.after(advanced ? 0 : GroupTasks.RETRY_NANOS));
     } else {
       done.after(GroupTasks.RETRY_NANOS);

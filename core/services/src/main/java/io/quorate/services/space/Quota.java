@@ -105,6 +105,14 @@ public final class Quota {
     return limitBytes;
   }
 
+  /// Whether a group has enough room for its alarm to end: a twentieth of its quota. With less, the
+  /// alarm would return at once.
+  ///
+  /// @param limitBytes negative for no quota
+  public static boolean hasRoom(long usedBytes, long limitBytes) {
+    return limitBytes < 0 || usedBytes < limitBytes - limitBytes / 20;
+  }
+
   public void addTo(GroupTasks tasks) {
     stored.group().onProgress(this::chargeDeletes);
     earlyCompaction.addTo(tasks);
@@ -122,12 +130,12 @@ public final class Quota {
   }
 
   /// Whether the group compacts its oldest history near the quota, so that only live data fill it.
-  public boolean compactsEarly() {
+  private boolean compactsEarly() {
     return earlyCompaction.isOn();
   }
 
   /// Whether the alarm `NOSPACE` ends by itself when the group has room.
-  public boolean disarms() {
+  private boolean disarms() {
     return alarms.isOn();
   }
 

@@ -16,9 +16,6 @@ import java.util.function.LongSupplier;
 final class SpaceAlarms {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
-  /// A group has room if this part of its quota is free. With less, the alarm would return at once.
-  private static final int ROOM_PART = 20;
-
   private final StoredGroup stored;
   private final LongSupplier limitBytes;
   private boolean isOn;
@@ -29,11 +26,6 @@ final class SpaceAlarms {
   SpaceAlarms(StoredGroup stored, LongSupplier limitBytes) {
     this.stored = stored;
     this.limitBytes = limitBytes;
-  }
-
-  static boolean hasRoom(StoredGroup stored, long limitBytes) {
-    return limitBytes < 0
-        || stored.store().disk().bytesInUse() < limitBytes - limitBytes / ROOM_PART;
   }
 
   void turn(boolean on) {
@@ -49,7 +41,7 @@ final class SpaceAlarms {
   }
 
   private void check() {
-    if (isOn && hasRoom(stored, limitBytes.getAsLong())) {
+    if (isOn && Quota.hasRoom(stored.store().disk().bytesInUse(), limitBytes.getAsLong())) {
       stored.store().alarms().raised().stream().filter(this::isToDisarm).forEach(this::disarm);
     }
   }

@@ -95,6 +95,26 @@ class RestartTurnsTest {
   }
 
   @Test
+  void noNodeRestartsWhileAReplacementLacksItsVote() {
+    scenario = ChangeScenario.of(3, Raft.PROTOCOL);
+    long old = scenario.id(3);
+    scenario.cluster.loseDisk(scenario.site(3));
+    run(5);
+    scenario.calls.await(scenario.calls.replace(scenario.site(1), old));
+    run(5);
+
+    requestStop(scenario.site(1));
+    run(20);
+    assertThat(allowed).isEmpty();
+    assertThat(rolloutCheck(2)).isEqualTo("group default has only the voters n1, n2 so far");
+    assertThat(sizeCheck(3)).isNotEmpty();
+
+    scenario.cluster.startEmpty(scenario.site(3));
+    scenario.until("n1 may stop", () -> !allowed.isEmpty());
+    assertThat(scenario.voters(1)).hasSize(3);
+  }
+
+  @Test
   void nodeStopsAtOnceIfWaitingWouldNotHelp() {
     for (int nodes : List.of(1, 3)) {
       scenario = ChangeScenario.of(nodes, Raft.PROTOCOL);

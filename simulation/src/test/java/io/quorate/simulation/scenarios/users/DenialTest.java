@@ -45,7 +45,7 @@ class DenialTest extends AuthFixture {
 
   /// The methods that any user may call, without a permission in a group.
   private static final Set<String> FOR_ANY_USER =
-      Set.of("Groups/List", "Groups/Overview", "Groups/Activity", "Users/LogOut");
+      Set.of("Groups/List", "Groups/Overview", "Groups/Activity", "Groups/Health", "Users/LogOut");
 
   /// The methods that need some permission in the group, but none for a particular key.
   private static final Set<String> FOR_USERS_OF_THE_GROUP =
