@@ -29,7 +29,6 @@ import io.quorate.server.tls.Tls;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import io.quorate.services.groups.KvStores;
 import io.quorate.store.etcd.request.Outcome;
-import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.groups.GroupEngines;
 import io.quorate.store.storage.values.PointerCache;
@@ -78,6 +77,7 @@ final class Parts {
   Parts(ServerConfig config, Consumer<Throwable> failed) {
     var sasl = config.zooKeeper().sasl().map(SaslAcceptor::new);
     measurements = new Measurements(config.monitoring().slowApply());
+    var memory = config.storage().memory();
     tls = new Tls(config);
     auth = new ServerAuth(config.auth());
     var sockets = Sockets.ofThisMachine();
@@ -88,7 +88,12 @@ final class Parts {
     loop = new NodeLoop(thread, new NodeTurns(), failed);
     disk = new FileDisk(config.dataDir(), loop::submit, failed);
     storage = new DiskThread("storage", failed);
-    readers = new ReaderThreads(Runtime.getRuntime().availableProcessors(), loop::submit, failed);
+    readers =
+        new ReaderThreads(
+            Runtime.getRuntime().availableProcessors(),
+            memory.store().responseBytes(),
+            loop::submit,
+            failed);
     passwords = new DiskThread("passwords", failed);
     var membership = Membership.of(config, disk);
     var guard = new PeerGuard(tls.peers(), config, id -> peerUrls(id, membership.members()));
@@ -101,7 +106,7 @@ final class Parts {
         new RocksEngines(
             config.dataDir().resolve(GroupStores.STORE),
             ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()),
-            config.storage().caches().storage());
+            memory.caches().storage());
     fileCheck =
         new FileCheck(
             config.name(),
@@ -119,15 +124,13 @@ final class Parts {
                 storageWorker,
                 readers.readers(),
                 null,
-                new PointerCache(config.storage().caches().pointers()).of(Node.DEFAULT_GROUP)),
+                new PointerCache(memory.caches().pointers()).of(Node.DEFAULT_GROUP)),
             new GroupEngines(
                 engines.in(config.dataDir().resolve(GroupStores.GROUPS)),
                 GroupEngines.Limits.DEFAULT,
                 LOG::info),
-            StoreLimits.forHeap(Runtime.getRuntime().maxMemory())
-                .withCaches(
-                    config.storage().caches().versions(), config.storage().caches().values()),
-            config.storage().caches().otherGroups(),
+            memory.store(),
+            memory.caches().otherGroups(),
             measurements::observe);
     node =
         new Node<>(
@@ -143,11 +146,9 @@ final class Parts {
                 LOG::warn),
             stores);
     var connections = new ClientLoops(loops, clientLoops);
-    // The memory that is held for callers is limited to half of the maximum heap size, for heap and
-    // direct memory together. Netty may allocate as much direct memory as the maximum heap size.
     accounts =
         new AccountTree(
-            Runtime.getRuntime().maxMemory() / 2,
+            memory.clientBytes(),
             ConnectionLimit.forAccounts(ProcessFacts.maxOpenFiles()),
             new LoopPorts(thread, loop::take));
     listeners = new ClientListeners(config, tls.clients(), sasl, connections, loop, accounts);
@@ -173,6 +174,7 @@ final class Parts {
             config.consensus().heartbeatMillis() * MILLISECOND,
             config.consensus().electionMillis() * MILLISECOND),
         Self.Limits.DEFAULT,
+        config.storage().memory().log(),
         new Journal.Options(
             config.storage().segmentBytes(), config.storage().journalRetentionBytes()),
         config.storage().snapshotBytes(),

@@ -2,7 +2,6 @@ package io.quorate.server;
 
 import io.quorate.replica.ports.Worker;
 import io.quorate.server.disk.DiskThread;
-import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.Readers;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +25,10 @@ final class ReaderThreads {
 
   /// Creates the reader threads; their number depends on the number of cores.
   ///
+  /// @param responseBytes the maximum size of a response
   /// @param loop runs the callbacks of tasks
   /// @param failed called if a task fails
-  ReaderThreads(int cores, Executor loop, Consumer<Throwable> failed) {
+  ReaderThreads(int cores, long responseBytes, Executor loop, Consumer<Throwable> failed) {
     this.loop = loop;
     this.failed = failed;
     this.readers =
@@ -36,7 +36,7 @@ final class ReaderThreads {
             workers("short-reads", Math.clamp(cores / 2, 1, MAX_LOOKUPS)),
             worker("page-reads"),
             workers("long-reads", Math.clamp(cores / 4, 1, MAX_SCANS)),
-            preparer(),
+            preparer(responseBytes),
             worker("reader"));
   }
 
@@ -50,10 +50,9 @@ final class ReaderThreads {
     return new ThreadWorker(thread, loop);
   }
 
-  private Worker preparer() {
+  private Worker preparer(long responseBytes) {
     var perTask = DiskThread.perTask("preparer", failed);
     threads.add(perTask);
-    long responseBytes = StoreLimits.forHeap(Runtime.getRuntime().maxMemory()).responseBytes();
     return new TurnWorker(perTask, loop, responseBytes);
   }
 

@@ -87,7 +87,7 @@ class StoreThreadsTest {
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final DiskThread loop = new DiskThread("loop", this::fail);
   private final DiskThread storage = new DiskThread("storage", this::fail);
-  private final ReaderThreads readers = new ReaderThreads(8, loop::run, this::fail);
+  private final ReaderThreads readers = new ReaderThreads(8, 16 << 20, loop::run, this::fail);
 
   // Only the loop uses these fields.
   private final KeyHistory model = new KeyHistory();

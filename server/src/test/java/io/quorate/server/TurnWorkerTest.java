@@ -62,7 +62,8 @@ class TurnWorkerTest {
 
   @Test
   void longPreparationsOfANodeDoNotHoldUpAnother() throws Exception {
-    var preparer = new ReaderThreads(2, Runnable::run, failures::add).readers().preparer();
+    var preparer =
+        new ReaderThreads(2, 16 << 20, Runnable::run, failures::add).readers().preparer();
     for (int group = 0; group < 10; group++) {
       new LongTask(preparer, 0);
     }

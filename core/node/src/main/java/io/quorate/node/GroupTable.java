@@ -47,20 +47,6 @@ public final class GroupTable<R> {
   /// The memory budget for requests that wait for a group, including their commands.
   private static final long REQUEST_BYTES = 160 << 20;
 
-  /// The memory budget for entries that wait to be applied. Entries that do not fit are read back
-  /// from the journal later.
-  private static final long UNAPPLIED_BYTES = 32 << 20;
-
-  /// The memory budget for messages of an era that their replica has not entered yet.
-  private static final long EARLY_BYTES = 8 << 20;
-
-  /// The undecided entries of all groups together may take this many times the limit of one group.
-  private static final int FULL_GROUPS = 4;
-
-  /// The number of groups that can each keep the maximum amount of decided entries in memory. If
-  /// more groups than this are awake, they share the memory of this many groups.
-  private static final int FULL_WINDOWS = 32;
-
   /// What the groups need from their node.
   interface NodeAccess extends Liveness {
     long id();
@@ -89,8 +75,8 @@ public final class GroupTable<R> {
   private long sharedUntil = Long.MIN_VALUE;
 
   private final SharedBudget requests = new SharedBudget(REQUEST_BYTES);
-  private final SharedBudget unapplied = new SharedBudget(UNAPPLIED_BYTES);
-  private final SharedBudget early = new SharedBudget(EARLY_BYTES);
+  private final SharedBudget unapplied;
+  private final SharedBudget early;
   private final SharedBudget undecided;
   private final DiskSpace space;
   private final ImageLimits images;
@@ -133,7 +119,9 @@ public final class GroupTable<R> {
     this.settings = settings;
     this.ports = ports;
     this.stateMachines = stateMachines;
-    this.undecided = new SharedBudget(FULL_GROUPS * settings.limits().undecidedBytes());
+    this.undecided = new SharedBudget(settings.budgets().undecided());
+    this.unapplied = new SharedBudget(settings.budgets().unapplied());
+    this.early = new SharedBudget(settings.budgets().early());
     this.space = space;
     this.images = new ImageLimits(settings.catchUpBytesPerSecond(), space);
   }
@@ -400,7 +388,7 @@ public final class GroupTable<R> {
 
   private long windowBytes() {
     long most = settings.limits().windowBytes();
-    return Math.min(most, FULL_WINDOWS * most / Math.max(1, awake().size()));
+    return Math.min(most, settings.budgets().windows() / Math.max(1, awake().size()));
   }
 
   /// Sets the time until which the node's clients count as using several groups. During that time,

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class JvmMember implements Member {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
-  /// The node sizes its caches and threads as if two nodes shared the JVM. That leaves the other
+  /// The node sizes its memory and threads as if two nodes shared the JVM. That leaves the other
   /// share to the program.
   private static final int SHARES = 2;
 

@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 /// takes memory only as it fills.
 ///
 /// A group gets the large caches when its versions outgrow 4 MiB, which is about 80,000 keys. The
-/// caches on the heap take at most an eighth of it, or 32 MiB if that is more.
+/// caches on the heap take at most an eighth of it, or up to a sixth if that is below 32 MiB.
 ///
 /// @param storage RocksDB's blocks, indexes, filters and write buffers, outside the heap
 /// @param versions the cache of the keys' live versions in the groups that get the large caches; at
@@ -75,7 +75,10 @@ public record CacheSizes(
   /// reads from the storage unless all live versions fit. The storage can also use the kernel's
   /// page cache, so its own cache gets only the part of the budget for which the heap has no room.
   private static CacheSizes divide(long budget, long heapBytes) {
-    long onHeap = Math.min(budget - part(budget, 4, 48 * MIB), part(heapBytes, 8, 32 * MIB));
+    long onHeap =
+        Math.min(
+            budget - part(budget, 4, 48 * MIB),
+            Math.max(heapBytes / 8, Math.min(32 * MIB, heapBytes / 6)));
     long otherGroups = onHeap / 4;
     long values = part(onHeap - otherGroups, 8, 16 * MIB);
     long pointers = Math.min((budget - onHeap) / 8, heapBytes / 64);
@@ -87,6 +90,11 @@ public record CacheSizes(
   /// of the total.
   private static long part(long total, int divisor, long least) {
     return Math.max(total / divisor, Math.min(least, total / 2));
+  }
+
+  /// Returns the sum of the caches that are on the heap.
+  long onHeap() {
+    return total() - storage;
   }
 
   /// Returns the whole memory budget, which is the sum of all cache sizes, in bytes.

@@ -98,7 +98,7 @@ public record ServerConfig(
       long segmentBytes,
       long journalRetentionBytes,
       long quotaBackendBytes,
-      CacheSizes caches,
+      MemoryPlan memory,
       AutoCompaction autoCompaction,
       Duration corruptCheckTime,
       long catchUpRate) {
@@ -109,7 +109,7 @@ public record ServerConfig(
           flags.get(ServerFlags.SEGMENT_BYTES),
           flags.get(ServerFlags.JOURNAL_RETENTION_BYTES),
           flags.get(ServerFlags.QUOTA_BACKEND_BYTES),
-          CacheSizes.of(flags, Runtime.getRuntime().maxMemory(), nodesInProcess),
+          MemoryPlan.of(flags, nodesInProcess),
           flags.get(
               ServerFlags.AUTO_COMPACTION_RETENTION, text -> AutoCompaction.parse(mode, text)),
           flags.get(ServerFlags.CORRUPT_CHECK_TIME),

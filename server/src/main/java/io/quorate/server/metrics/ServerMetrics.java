@@ -55,7 +55,7 @@ public final class ServerMetrics {
     RpcMetrics.addTo(metrics, sources.calls, config.monitoring().extensiveMetrics());
     HealthMetrics.addTo(metrics, sources.probes);
     certificates();
-    caches(config.storage().caches());
+    caches(config.storage().memory().caches());
     process();
   }
 

@@ -26,7 +26,6 @@ import io.quorate.services.recovery.MissingReplicaException;
 import io.quorate.services.recovery.Survivor;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.state.snapshot.SnapshotReader.Restored;
-import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.groups.GroupEngines;
@@ -211,7 +210,7 @@ public final class ForcedCluster {
           new KvStores(
               new StorePorts(engines, work, work),
               new GroupEngines(engines.in(copies.resolve(GroupStores.GROUPS))),
-              StoreLimits.forHeap(Runtime.getRuntime().maxMemory()),
+              config.storage().memory().store(),
               (_, _) -> {});
       var survivor = new Survivor(disk, old, journal, stores, work);
       var restored = fill(next, survivor, members);

@@ -51,7 +51,7 @@ class CacheSizesTest {
   void storageGetsWhatTheHeapHasNoRoomFor() {
     assertThat(sizes("512MiB", 512, 1).storage()).isEqualTo((512 - 64 - 8) * MIB);
     assertThat(sizes("256MiB", 1024, 2).storage()).isEqualTo((256 - 64 - 8) * MIB);
-    assertThat(sizes("auto", 32, 1).storage()).isEqualTo((96 - 16) * MIB - MIB / 2);
+    assertThat(sizes("auto", 48, 1).storage()).isEqualTo((96 - 8) * MIB - MIB * 3 / 4);
   }
 
   @Test
@@ -59,11 +59,12 @@ class CacheSizesTest {
     var file = Files.writeString(directory.resolve("c.yml"), "cache-size: 48MiB\n");
     var arguments = List.of("--config-file=" + file);
 
-    assertThat(ServerConfig.parse(arguments, Map.of()).storage().caches().total())
+    assertThat(ServerConfig.parse(arguments, Map.of()).storage().memory().caches().total())
         .isEqualTo(48 * MIB);
     assertThat(
             ServerConfig.parse(arguments, Map.of("QUORATE_CACHE_SIZE", "40MiB"))
                 .storage()
+                .memory()
                 .caches()
                 .total())
         .isEqualTo(40 * MIB);

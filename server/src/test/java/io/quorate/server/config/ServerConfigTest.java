@@ -161,7 +161,10 @@ class ServerConfigTest {
               Duration.ofMillis(100)),
           Example.of(
               "--quota-backend-bytes=-1", config -> config.storage().quotaBackendBytes(), -1L),
-          Example.of("--cache-size=64MiB", config -> config.storage().caches().total(), 64L << 20),
+          Example.of(
+              "--cache-size=64MiB",
+              config -> config.storage().memory().caches().total(),
+              64L << 20),
           new Example(
               List.of("--auto-compaction-mode=Revision", "--auto-compaction-retention=5"),
               config -> config.storage().autoCompaction(),

@@ -15,6 +15,7 @@ import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
 import io.quorate.node.settings.FirstEra;
+import io.quorate.node.settings.LogBudgets;
 import io.quorate.node.settings.NodePorts;
 import io.quorate.node.settings.NodeSettings;
 import io.quorate.node.settings.Protocols;
@@ -274,6 +275,7 @@ public final class World {
                 "simulated",
                 settings.timing,
                 settings.limits,
+                LogBudgets.of(settings.limits),
                 settings.journal,
                 settings.snapshotBytes,
                 hostFlags.start,

@@ -24,6 +24,7 @@ public record NodeSettings(
     String version,
     Self.Timing timing,
     Self.Limits limits,
+    LogBudgets budgets,
     Journal.Options journal,
     long snapshotBytes,
     Start start,

@@ -75,7 +75,7 @@ public record StoreLimits(
 
   /// The memory in which all groups together may cache the keys of scanned key ranges (spans): by
   /// default, 1/32 of the heap.
-  long spanCacheBytes() {
+  public long spanCacheBytes() {
     return responseBytes / 4;
   }
 
@@ -122,8 +122,21 @@ public record StoreLimits(
         valueFiles);
   }
 
-  /// Limits for a process with this maximum heap. A response may take an eighth of it, because it
-  /// exists twice while it is encoded, and several may be encoded at a time.
+  /// Returns a copy of these limits with another limit for the memtables.
+  public StoreLimits withMemtables(long bytes) {
+    return new StoreLimits(
+        bytes,
+        versionCacheBytes,
+        valueCacheBytes,
+        flushCommands,
+        Math.min(flushBytes, bytes / 2),
+        responseBytes,
+        loopKeys,
+        valueFiles);
+  }
+
+  /// Limits for a node with this much heap. A response may take an eighth of it, because it exists
+  /// twice while it is encoded, and several may be encoded at a time.
   public static StoreLimits forHeap(long heapBytes) {
     return new StoreLimits(
         DEFAULT.memtableBytes,
