@@ -178,11 +178,17 @@ public enum Failure {
           + " write: try again"),
   UNSUPPORTED_IN_TRANSACTION(
       Code.INVALID_ARGUMENT,
-      "quorate: a transaction across groups can only put and delete single keys"),
+      "quorate: a transaction can only put, add and delete. Additions and deletes of ranges need"
+          + " version 0.10.0 on all nodes"),
+  NOT_A_NUMBER(
+      Code.FAILED_PRECONDITION,
+      "quorate: the transaction adds to a key whose value is not a decimal 64-bit integer"),
+  SUM_OVERFLOWS(
+      Code.FAILED_PRECONDITION, "quorate: an addition exceeds the range of a 64-bit integer"),
   TOO_MANY_READ_KEYS(
       Code.INVALID_ARGUMENT,
-      "quorate: a transaction across groups can read at most %s keys in a group"
-          .formatted(WriteLimits.MAX_READ_KEYS)),
+      "quorate: a commit can check and delete at most %s keys in a group, and delete at most %s MiB of keys: use smaller ranges, or read at a read version"
+          .formatted(WriteLimits.MAX_READ_KEYS, WriteLimits.MAX_DELETED_KEY_BYTES >> 20)),
   TOO_MANY_TRANSACTIONS(
       Code.RESOURCE_EXHAUSTED,
       REFUSED_FOR_NOW,

@@ -19,9 +19,13 @@ public final class WriteLimits {
   /// The maximum number of groups besides `default`. Each group takes memory on every node.
   public static final int MAX_GROUPS = 1_000;
 
-  /// The maximum number of keys that a transaction across groups may have read in one group. These
-  /// keys are read again when the transaction is prepared.
+  /// The maximum number of keys that a transaction may have read in one group, together with the
+  /// keys of the ranges that it deletes there. Its commit scans all these keys.
   public static final int MAX_READ_KEYS = 10_000;
+
+  /// The maximum total length of the keys that a transaction deletes with ranges in one group. A
+  /// prepared transaction stores these keys.
+  public static final int MAX_DELETED_KEY_BYTES = 4 << 20;
 
   /// The memory limit for the transactions across groups that are prepared in one group.
   public static final long MAX_PREPARED_BYTES = 64 << 20;

@@ -97,7 +97,11 @@ public enum FeatureLevel {
   REVOCATIONS(28),
 
   /// From this level on, a group may keep as much history as fits into its quota.
-  FITTING_HISTORY(29);
+  FITTING_HISTORY(29),
+
+  /// From this level on, a transaction may add to numbers and delete ranges, and a notice may pause
+  /// a single group for a read version.
+  READ_VERSIONS(30);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -6,6 +6,7 @@ import io.quorate.services.backup.LogService;
 import io.quorate.services.backup.RestoreService;
 import io.quorate.services.commit.TransactionService;
 import io.quorate.services.commit.UnfinishedTransactions;
+import io.quorate.services.cut.ReadVersionService;
 import io.quorate.services.dev.DevService;
 import io.quorate.services.directory.GroupListService;
 import io.quorate.services.directory.GroupService;
@@ -46,6 +47,7 @@ public final class ClientApi {
           DevService.METHODS,
           TakeoverService.METHODS,
           TransactionService.METHODS,
+          ReadVersionService.METHODS,
           UnfinishedTransactions.METHODS);
 
   private static final Map<String, ApiMethod<?>> BY_NAME = new TreeMap<>();

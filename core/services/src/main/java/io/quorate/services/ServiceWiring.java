@@ -15,7 +15,6 @@ import io.quorate.services.auth.Authorizer;
 import io.quorate.services.auth.MinPolicyVersions;
 import io.quorate.services.auth.TreeGuard;
 import io.quorate.services.backup.BackupService;
-import io.quorate.services.backup.CutServer;
 import io.quorate.services.backup.LogService;
 import io.quorate.services.backup.OlderEntries;
 import io.quorate.services.backup.RestoreService;
@@ -27,6 +26,8 @@ import io.quorate.services.commit.TransactionResolver;
 import io.quorate.services.commit.TransactionService;
 import io.quorate.services.commit.UnfinishedTransactions;
 import io.quorate.services.contention.LockWaits;
+import io.quorate.services.cut.CutServer;
+import io.quorate.services.cut.ReadVersionService;
 import io.quorate.services.dev.DevService;
 import io.quorate.services.directory.DeletionResolver;
 import io.quorate.services.directory.GroupListService;
@@ -276,7 +277,10 @@ public final class ServiceWiring {
     served.offer(
         TransactionService.METHODS,
         new TransactionService(
-            served, registry, participants, reports.transactions(), settings.services()));
+            served, registry, participants, reports.transactions(), traffic, settings.services()));
+    served.offer(
+        ReadVersionService.METHODS,
+        new ReadVersionService(served, registry, forwarder, participants));
     served.offer(
         UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, registry, participants));
     served.offer(

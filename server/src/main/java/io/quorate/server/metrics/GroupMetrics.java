@@ -86,6 +86,10 @@ public final class GroupMetrics {
         "Number of calls that a rate limit or an overload has turned away. Callers who "
             + "are not logged in count as the group (strangers).",
         Traffic.Totals::refusals);
+    addTraffic(
+        "conflicts",
+        "Number of commits at this node that were aborted by a conflict in a group.",
+        Traffic.Totals::conflicts);
     metrics.histograms(
         "quorate_group_call_duration_seconds",
         "Time until this node has answered a call of a group's client, in seconds. "

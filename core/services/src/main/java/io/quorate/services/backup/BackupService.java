@@ -3,6 +3,8 @@ package io.quorate.services.backup;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.base.Bytes;
+import io.quorate.services.cut.CutPart;
+import io.quorate.services.cut.SnapshotCut;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
@@ -20,7 +22,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Streams the snapshots of a [ConsistentCut]. It serves the whole cluster.
+/// Streams the snapshots of a [SnapshotCut]. It serves the whole cluster.
 public final class BackupService {
   public static final MethodTable<BackupService> METHODS =
       MethodTable.of(
@@ -64,7 +66,7 @@ public final class BackupService {
     /// The snapshots that are not completely sent yet. The first one is being sent.
     private final ArrayDeque<CutPart> unsent = new ArrayDeque<>();
 
-    private @Nullable ConsistentCut cut;
+    private @Nullable SnapshotCut cut;
 
     Stream(StreamRpc.Responses responses) {
       this.responses = responses;
@@ -73,7 +75,7 @@ public final class BackupService {
     @Override
     public void onRequest(Bytes request) {
       if (cut == null) {
-        cut = new ConsistentCut(ofDefault, groups, forwarder, this::onCut, this::fail);
+        cut = new SnapshotCut(ofDefault, groups, forwarder, this::onCut, this::fail);
         cut.begin();
       }
     }

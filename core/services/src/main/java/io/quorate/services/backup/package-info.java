@@ -1,7 +1,7 @@
 /// Backups and restores of a running cluster.
 ///
-/// [ConsistentCut] takes snapshots of all groups at one moment, and [BackupService] streams them.
-/// [RestoreService] loads a snapshot into a new group.
+/// [BackupService] streams snapshots of all groups from one moment. [RestoreService] loads a
+/// snapshot into a new group.
 @NullMarked
 package io.quorate.services.backup;
 

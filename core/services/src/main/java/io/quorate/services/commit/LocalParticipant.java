@@ -63,8 +63,9 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
               .propose(command, () -> group.store().transactions().holding(id) != null, call);
       case Step.AwaitClaims(var keys) ->
           Hold.afterAll(
-              group.notices().claimsOn(() -> keys), () -> call.onResult(done(Bytes.EMPTY)));
+              group.notices().beforeLocking(() -> keys), () -> call.onResult(done(Bytes.EMPTY)));
       case Step.Confirm(var reads) -> group.afterBarrier(call, () -> confirm(reads, call));
+      case Step.Explain(var id, var part) -> explain(id, part, call);
       case Step.Settle settle -> settle(settle, call);
       case Step.FindHeld(var prepares) ->
           group.afterBarrier(call, () -> call.onResult(findHeld(prepares)));
@@ -103,7 +104,7 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
   private Step.Holds holds(TransactionId id, TransactionPart part) {
     var held = group.store().transactions().holding(id);
     if (held == null) {
-      return group.notices().claimsOn(() -> Footprint.of(part)).isEmpty()
+      return group.notices().beforeLocking(() -> Footprint.of(part)).isEmpty()
           ? Step.Holds.NOTHING
           : Step.Holds.NOTHING_BESIDE_CLAIMS;
     }
@@ -126,6 +127,15 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
               var by = guard.lockedBy();
               call.onResult(by == null ? outcome : new Outcome.Locked(by));
             });
+  }
+
+  private void explain(TransactionId id, TransactionPart part, Callback<Outcome> call) {
+    var locked = group.store().transactions().lockedKeyOf(id, Footprint.of(part));
+    if (locked == null) {
+      group.store().reads().findChanged(part.reads(), isAbandoned::getAsBoolean, call::onResult);
+    } else {
+      call.onResult(done(locked));
+    }
   }
 
   /// Lists the open transactions. It tries a barrier first, because a lagging replica may still

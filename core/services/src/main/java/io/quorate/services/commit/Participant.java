@@ -21,9 +21,9 @@ sealed interface Participant permits LocalParticipant, RemoteParticipant {
 
   void take(Step step, Callback<Outcome> call);
 
-  /// Runs `then` when the current claims on the given keys have ended, or when the group has failed
-  /// to answer. A *claim* is a notice with which a request that waits for locks keeps new
-  /// transactions from locking its keys.
+  /// Runs `then` when the current pauses and claims on the given keys have ended, or when the group
+  /// has failed to answer. A *claim* is a notice with which a request that waits for locks keeps
+  /// new transactions from locking its keys.
   default void awaitClaims(Footprint keys, Runnable then) {
     take(new Step.AwaitClaims(keys), Callback.of(_ -> then.run(), _ -> then.run()));
   }

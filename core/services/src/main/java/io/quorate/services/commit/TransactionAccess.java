@@ -15,8 +15,10 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.User;
+import io.quorate.store.etcd.request.Addition;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +28,7 @@ import java.util.stream.Stream;
 
 /// The keys and groups that the calls of `Transactions` concern, for the authorizer and the audit
 /// log.
-final class TransactionAccess {
+public final class TransactionAccess {
   private TransactionAccess() {}
 
   static Demand toCommit(Rpc.Metadata metadata, CommitRequest request) throws MalformedException {
@@ -36,7 +38,15 @@ final class TransactionAccess {
       part.getReadsList()
           .forEach(seen -> keys.read(KeyUses.range(seen.getKey(), seen.getRangeEnd())));
       var writes = TxnRequest.newBuilder().addAllSuccess(part.getWritesList()).build();
-      uses.add(keys.add(Request.Txn.read(Bytes.of(writes.toByteArray()))).use());
+      var decoded = Request.Txn.read(Bytes.of(writes.toByteArray()));
+      for (var op : decoded.success()) {
+        var addition = Addition.of(op);
+        if (addition != null) {
+          // An addition needs the right to read, because its sum or its failure reveals the value.
+          keys.read(KeyRange.of(addition.key(), Bytes.EMPTY));
+        }
+      }
+      uses.add(keys.add(decoded).use());
     }
     var demand = Demand.of(uses);
     return metadata.sequence() == null ? demand.checked() : demand;
@@ -91,7 +101,7 @@ final class TransactionAccess {
   /// Filters group names for the audit log. Only the names of existing groups are kept, so that
   /// invented names cannot multiply the lines of the log. If none of the groups exists, the first
   /// name is kept.
-  private static List<String> existing(List<String> names, GroupDirectory groups) {
+  public static List<String> existing(List<String> names, GroupDirectory groups) {
     var named = new TreeSet<>(names);
     var found =
         Stream.concat(Stream.of(GroupEntry.DEFAULT), groups.groups().stream().map(GroupEntry::name))

@@ -3,6 +3,7 @@ package io.quorate.services.commit;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.node.requests.Countdown;
@@ -37,12 +38,20 @@ final class TransactionCommit {
   /// A participating group, and the part of the transaction that concerns this group.
   record Share(Participant group, TransactionPart part) {}
 
-  /// Receives the result of the transaction. Exactly one of its methods is called, once.
+  /// Receives the result of the transaction. Exactly one of the methods whose names begin with `on`
+  /// is called, once.
   interface Result {
+    /// The search that is told of each group that reports a conflict.
+    ConflictSearch conflicts();
+
+    /// Begins to time a step in a group, and returns the action that ends the step.
+    Runnable timeStep(Participant group);
+
     /// Called when the transaction has committed.
     ///
     /// @param revisions the revision of the commit in each group, by the number of the group
-    void onCommitted(Map<Integer, Long> revisions);
+    /// @param sums the encoded results of the additions; empty if the coordinator has stored none
+    void onCommitted(Map<Integer, Long> revisions, Bytes sums);
 
     /// Called when the transaction has conflicted with other transactions. It will never take
     /// effect.
@@ -93,7 +102,7 @@ final class TransactionCommit {
   }
 
   /// Starts the commit. Unless the transaction already holds locks, it first waits for earlier
-  /// requests that have claimed its keys, and for any backup that has paused writes.
+  /// requests that have claimed its keys, and for the pauses of all its groups.
   ///
   /// @param holds what the transaction already holds in each group, by the number of the group
   void begin(Map<Integer, Step.Holds> holds) {
@@ -128,11 +137,13 @@ final class TransactionCommit {
     var command = Command.of(TransactionCommands.PREPARE, request);
     var call =
         step(
+            share,
             outcome -> {
               if (outcome instanceof Outcome.Done prepared) {
                 positions.put(share.group.number(), prepared.position());
               } else if (obstacle == null) {
                 obstacle = outcome;
+                explain(share, outcome);
               }
             },
             done);
@@ -145,14 +156,35 @@ final class TransactionCommit {
                 waits ? new Step.ProposeReserved(id, encoded) : new Step.Propose(encoded), call));
   }
 
+  private void explain(Share share, Outcome outcome) {
+    if (ConflictSearch.isConflict(outcome)) {
+      result.conflicts().begin(id, share);
+    }
+  }
+
   /// Returns the callback for one of several commands that run in parallel. The callback runs
   /// `done` after an outcome as well as after a failure.
-  private Callback<Outcome> step(Consumer<Outcome> then, Runnable done) {
-    return Callback.of(
+  private Callback<Outcome> step(Share share, Consumer<Outcome> then, Runnable done) {
+    return timed(
+        share,
         then.andThen(outcome -> done.run()),
         why -> {
           lost = why;
           done.run();
+        });
+  }
+
+  private Callback<Outcome> timed(
+      Share share, Consumer<Outcome> then, Consumer<CallFailure> failed) {
+    var onAnswer = result.timeStep(share.group);
+    return Callback.of(
+        outcome -> {
+          onAnswer.run();
+          then.accept(outcome);
+        },
+        why -> {
+          onAnswer.run();
+          failed.accept(why);
         });
   }
 
@@ -180,8 +212,10 @@ final class TransactionCommit {
         Decide.CODEC.encode(new Decide(id.coordinator(), shares.getFirst().part, prepares));
     var command = SessionService.command(TransactionCommands.DECIDE, sequence, request);
     var call =
-        Callback.<Outcome>of(
+        timed(
+            shares.getFirst(),
             outcome -> {
+              explain(shares.getFirst(), outcome);
               if (TransactionEnd.isOpen(outcome)) {
                 obstacle = outcome;
                 abort();
@@ -206,7 +240,7 @@ final class TransactionCommit {
         coordinator,
         id,
         sequence.acknowledged(),
-        Callback.of(this::onDecided, result::onFailure));
+        timed(shares.getFirst(), this::onDecided, result::onFailure));
   }
 
   /// Continues the commit after the coordinator has answered.
@@ -223,8 +257,8 @@ final class TransactionCommit {
     if (coordinator.store().transactions().holding(id) != null) {
       TransactionEnd.finish(shares.getFirst().group, id, 0, Callback.ignored());
     }
-    if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _, _), _)) {
-      commit(revision);
+    if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, var sums, _), _)) {
+      commit(revision, sums);
     } else {
       others.forEach(each -> follow(each, Callback.ignored()));
 
@@ -240,12 +274,12 @@ final class TransactionCommit {
 
   /// Commits the transaction in the groups other than the coordinator, and then answers the client.
   /// The client must not hear "committed" before all groups show the writes.
-  private void commit(long revision) {
+  private void commit(long revision, Bytes sums) {
     lost = null;
     var revisions = new TreeMap<Integer, Long>();
     revisions.put(id.coordinator(), revision);
     Countdown.forAll(
-        others, (share, done) -> commit(share, revisions, done), () -> onFollowed(revisions));
+        others, (share, done) -> commit(share, revisions, done), () -> onFollowed(revisions, sums));
   }
 
   private void commit(Share share, Map<Integer, Long> revisions, Runnable done) {
@@ -258,12 +292,12 @@ final class TransactionCommit {
             revisions.put(share.group.number(), written);
           }
         };
-    follow(share, step(then, done));
+    follow(share, step(share, then, done));
   }
 
-  private void onFollowed(Map<Integer, Long> revisions) {
+  private void onFollowed(Map<Integer, Long> revisions, Bytes sums) {
     if (lost == null) {
-      result.onCommitted(revisions);
+      result.onCommitted(revisions, sums);
     } else {
       result.onFailure(lost);
     }

@@ -1,11 +1,13 @@
 package io.quorate.services.commit;
 
+import com.google.protobuf.ByteString;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
+import io.quorate.api.quorate.ConflictPlace;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.api.quorate.ReserveResponse;
@@ -16,7 +18,6 @@ import io.quorate.base.MalformedException;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Countdown;
 import io.quorate.services.commit.TransactionCommit.Share;
-import io.quorate.services.contention.Hold;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
@@ -30,7 +31,9 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.SessionId;
+import io.quorate.services.traffic.Traffic;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.commit.PartCheck;
 import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.commit.TransactionCommands.Reserve;
 import io.quorate.store.etcd.request.Footprint;
@@ -78,6 +81,7 @@ public final class TransactionService {
   private final GroupRegistry groups;
   private final Participants participants;
   private final TransactionLatencies latencies;
+  private final Traffic traffic;
   private final EtcdServices.Settings settings;
 
   /// Creates the service for transactions across groups.
@@ -88,8 +92,10 @@ public final class TransactionService {
       GroupRegistry groups,
       Participants participants,
       TransactionLatencies latencies,
+      Traffic traffic,
       EtcdServices.Settings settings) {
     this.latencies = latencies;
+    this.traffic = traffic;
     this.served = served;
     this.groups = groups;
     this.participants = participants;
@@ -239,7 +245,7 @@ public final class TransactionService {
       return;
     }
     metadata.caller().timer().enter(Phase.COMMIT);
-    var answer = new Answer(request, coordinator, shares, reply);
+    var answer = new Answer(metadata.caller(), request, coordinator, shares, reply);
     boolean isGone = request.getPartsList().stream().anyMatch(this::hasReadAnotherGroup);
     if (metadata.sequence() == null && shares.stream().allMatch(each -> each.part().isReadOnly())) {
       if (isGone) {
@@ -368,13 +374,21 @@ public final class TransactionService {
   }
 
   private final class Answer implements TransactionCommit.Result {
+    private final Caller caller;
+    private final ConflictSearch conflicts = new ConflictSearch();
     private final CommitRequest request;
     private final ServedGroup coordinator;
     private final List<Share> shares;
     private final Rpc.Reply reply;
     private final long start = served.node().now();
 
-    Answer(CommitRequest request, ServedGroup coordinator, List<Share> shares, Rpc.Reply reply) {
+    Answer(
+        Caller caller,
+        CommitRequest request,
+        ServedGroup coordinator,
+        List<Share> shares,
+        Rpc.Reply reply) {
+      this.caller = caller;
       this.coordinator = coordinator;
       this.request = request;
       this.shares = shares;
@@ -382,7 +396,18 @@ public final class TransactionService {
     }
 
     @Override
-    public void onCommitted(Map<Integer, Long> revisions) {
+    public ConflictSearch conflicts() {
+      return conflicts;
+    }
+
+    @Override
+    public Runnable timeStep(Participant group) {
+      long begun = served.node().now();
+      return () -> caller.timer().onStep(group.name(), served.node().now() - begun);
+    }
+
+    @Override
+    public void onCommitted(Map<Integer, Long> revisions, Bytes sums) {
       latencies.onEnd(true, served.node().now() - start);
       var byGroup = new TreeMap<String, Long>();
       for (var share : shares) {
@@ -395,14 +420,36 @@ public final class TransactionService {
       request
           .getPartsList()
           .forEach(part -> response.addRevisions(byGroup.getOrDefault(part.getGroup(), 0L)));
-      reply.complete(response);
+      try {
+        reply.complete(
+            sums.isEmpty() ? response : response.addAllSums(PartCheck.SUMS.decode(sums)));
+      } catch (MalformedException e) {
+        refuse("the session has used this number for another write", reply);
+      }
     }
 
     @Override
     public void onConflict() {
       latencies.onEnd(false, served.node().now() - start);
-      var header = coordinator.header(coordinator.store().revision());
-      reply.complete(CommitResponse.newBuilder().setHeader(header));
+      conflicts.whenEnded(place -> {
+        var header = coordinator.header(coordinator.store().revision());
+        var response = CommitResponse.newBuilder().setHeader(header);
+        if (place == null) {
+          traffic.countConflict(coordinator.name(), Bytes.EMPTY);
+        } else {
+          traffic.countConflict(place.group().name(), place.key());
+          response.setConflict(shown(place));
+        }
+        reply.complete(response);
+      });
+    }
+
+    private ConflictPlace.Builder shown(ConflictSearch.Place place) {
+      var shown = ConflictPlace.newBuilder().setGroup(place.group().name());
+      var readable = caller.permit().rights().readable(place.group().number());
+      return readable.contains(place.key()) && !caller.isOutdated()
+          ? shown.setKey(ByteString.copyFrom(place.key().asByteBuffer()))
+          : shown;
     }
 
     @Override
@@ -471,20 +518,17 @@ public final class TransactionService {
         });
   }
 
-  /// Before keys are reserved, waits for earlier requests that have claimed them, and for any
-  /// backup that has paused writes. A repeated call does not wait, because the claiming requests
-  /// may be waiting for the locks that it already holds.
+  /// Before keys are reserved, waits for earlier requests that have claimed them, and for the
+  /// pauses of their groups. A repeated call does not wait, because the claiming requests may be
+  /// waiting for the locks that it already holds.
   private static void awaitEarlier(
       ServedGroup coordinator, TransactionId id, List<Reservation> all, Runnable then) {
     if (coordinator.store().transactions().holding(id) != null) {
       then.run();
       return;
     }
-    var pauses = coordinator.notices().pauses();
     Countdown.forAll(
-        all,
-        (each, done) -> each.group.awaitClaims(Footprint.writing(each.ranges), done),
-        () -> Hold.afterAll(pauses, then));
+        all, (each, done) -> each.group.awaitClaims(Footprint.writing(each.ranges), done), then);
   }
 
   /// Reserves a transaction's keys one group at a time, in the order of the groups' names, so that

@@ -38,8 +38,7 @@ public final class LockWaits {
   /// beyond this limit can claim its keys later, when it meets another lock.
   private static final int MAX_CLAIMS = 64;
 
-  /// The maximum total size of the commands that wait while a backup pauses writes; further ones
-  /// fail.
+  /// The maximum total size of the commands that wait while writes are paused; further ones fail.
   private static final long MAX_PAUSED_BYTES = 32 << 20;
 
   private static final Outcome LOCKED = new Outcome.Failed(Failure.LOCKED);
@@ -128,7 +127,7 @@ public final class LockWaits {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
     } else {
       pausedBytes += command.length();
-      caller.timer().enter(Phase.BACKUP);
+      caller.timer().enter(Phase.PAUSE);
       Hold.afterAll(
           pauses,
           () -> {

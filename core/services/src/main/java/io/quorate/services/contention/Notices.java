@@ -1,5 +1,6 @@
 package io.quorate.services.contention;
 
+import io.quorate.base.Bytes;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
 import io.quorate.node.requests.Callback;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,6 +33,10 @@ public final class Notices {
 
   private final Map<Hold, Footprint> claims = new LinkedHashMap<>();
   private final List<Hold> pauses = new ArrayList<>();
+
+  /// The pauses that hold back only transactions that would lock keys in this group.
+  private final List<Hold> lockPauses = new ArrayList<>();
+
   private Consumer<Hold> pauseListener = pause -> {};
 
   Notices(Scheduler node, Group<Outcome> group, KvStore store) {
@@ -43,26 +49,35 @@ public final class Notices {
   ///
   /// @return an action that releases the notice
   public Runnable publish(Notice notice) {
+    return publish(notice, group::propose);
+  }
+
+  /// Like [#publish(Notice)], for any group.
+  ///
+  /// @param proposer proposes an encoded command in that group
+  public static Runnable publish(Notice notice, BiConsumer<Bytes, Callback<Outcome>> proposer) {
     var needed = new Hold();
-    propose(
-        notice,
+    Consumer<Outcome> releaseLater =
         outcome -> {
           if (outcome instanceof Outcome.Done done) {
-            needed.after(() -> propose(new Notice.Release(done.position()), released -> {}));
+            var release = encode(new Notice.Release(done.position()));
+            needed.after(() -> proposer.accept(release, Callback.ignored()));
           }
-        });
+        };
+    proposer.accept(encode(notice), Callback.of(releaseLater, _ -> {}));
     return needed::end;
   }
 
-  private void propose(Notice notice, Consumer<Outcome> then) {
-    var command = Command.of(NoticeCommands.ANNOUNCE, Notice.CODEC.encode(notice));
-    group.propose(command.encode(), Callback.of(then, why -> {}));
+  private static Bytes encode(Notice notice) {
+    return Command.of(NoticeCommands.ANNOUNCE, Notice.CODEC.encode(notice)).encode();
   }
 
   private void onNotice(long position, Notice notice) {
     switch (notice) {
       case Notice.Claim(var keys) -> claims.put(begin(position, CLAIM_NANOS), keys);
       case Notice.Pause(long nanos) -> pauseListener.accept(begin(position, nanos));
+      case Notice.GroupPause(long nanos, boolean stopsWrites) ->
+          add(begin(position, nanos), stopsWrites ? pauses : lockPauses);
       case Notice.Release(long released) -> endAfter(0, released);
     }
   }
@@ -86,22 +101,26 @@ public final class Notices {
         });
   }
 
-  /// Returns the claims that a new transaction has to wait for before it locks keys. A *claim*
-  /// keeps new transactions from locking the keys of a request that is already waiting for locks.
+  /// Returns the pauses and the claims that a new transaction has to wait for before it locks keys.
+  /// A *claim* keeps new transactions from locking the keys of a request that is already waiting
+  /// for locks.
   ///
   /// @param keys is called only if there are claims
-  public List<Hold> claimsOn(Supplier<Footprint> keys) {
-    if (claims.isEmpty()) {
-      return List.of();
+  public List<Hold> beforeLocking(Supplier<Footprint> keys) {
+    var all = new ArrayList<>(pauses);
+    all.addAll(lockPauses);
+    if (!claims.isEmpty()) {
+      var wanted = keys.get();
+      claims.forEach((claim, claimed) -> {
+        if (claimed.conflictsWith(wanted)) {
+          all.add(claim);
+        }
+      });
     }
-    var wanted = keys.get();
-    return claims.entrySet().stream()
-        .filter(claim -> claim.getValue().conflictsWith(wanted))
-        .map(Map.Entry::getKey)
-        .toList();
+    return all;
   }
 
-  /// Sets the listener that is told of each pause of writes in this group's log, and that passes
+  /// Sets the listener that is told of each pause for a backup in this group's log, and that passes
   /// the pause on to all groups.
   public void onPause(Consumer<Hold> listener) {
     pauseListener = listener;
@@ -109,8 +128,12 @@ public final class Notices {
 
   /// Adds a pause, which delays the new writes of this group until the pause ends.
   public void add(Hold pause) {
-    pauses.add(pause);
-    pause.after(() -> pauses.remove(pause));
+    add(pause, pauses);
+  }
+
+  private static void add(Hold pause, List<Hold> to) {
+    to.add(pause);
+    pause.after(() -> to.remove(pause));
   }
 
   /// The pauses that a new write has to wait for.

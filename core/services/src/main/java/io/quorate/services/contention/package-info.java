@@ -9,7 +9,8 @@
 /// - A new transaction waits only for the claims that its node knows when the transaction arrives,
 ///   so transactions do not starve either. The transaction holds no locks yet, so there is no
 ///   deadlock.
-/// - A *pause* is a notice that holds back all new writes, for a backup.
+/// - A *pause* is a notice that holds back new writes: in all groups for a backup, and in the named
+///   groups for a read version.
 ///
 /// Claims are not part of the replicated state. They expire by each node's own clock. A lost claim
 /// can delay a request, but never changes a result.

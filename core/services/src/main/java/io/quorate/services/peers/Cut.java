@@ -1,7 +1,7 @@
 package io.quorate.services.peers;
 
-/// The messages by which a backup takes the snapshot of one group. Their names are sent between
-/// nodes.
+/// The messages by which a backup or a read version examines one group. Their names are sent
+/// between nodes.
 public final class Cut {
   public enum Step {
     /// Asks the replica only to report its state.

@@ -9,6 +9,7 @@ import io.quorate.store.etcd.notice.Notice;
 import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
 import java.util.List;
 
 /// One step of a transaction across groups, in one group. A node with a replica of that group
@@ -25,12 +26,17 @@ public sealed interface Step {
   /// still holds the keys that it has reserved.
   record ProposeReserved(TransactionId id, Bytes command) implements Step {}
 
-  /// Waits until the claims that other requests now have on the given keys have ended.
+  /// Waits until the group's present pauses, and the claims that other requests now have on the
+  /// given keys, have ended.
   record AwaitClaims(Footprint keys) implements Step {}
 
   /// Confirms, after a read barrier, that none of the keys that the transaction has read has
   /// changed or is locked.
   record Confirm(List<SeenRange> reads) implements Step {}
+
+  /// Asks for a key of a transaction's part that is locked by another transaction, or has changed
+  /// since it was read. The answer is that key; empty if none was found.
+  record Explain(TransactionId id, TransactionPart part) implements Step {}
 
   /// Has the coordinator settle a transaction, that is, record an abort unless it has already
   /// decided. Once the transaction is decided, the answer is the log position of the prepare that
@@ -59,8 +65,8 @@ public sealed interface Step {
   /// What a transaction holds in a group. The names are sent between nodes.
   enum Holds {
     NOTHING,
-    /// The transaction holds no locks in the group, and requests that wait for locks have claimed
-    /// some of its keys.
+    /// The transaction holds no locks in the group, and the group is paused, or requests that wait
+    /// for locks have claimed some of its keys.
     NOTHING_BESIDE_CLAIMS,
     SOME_LOCKS,
     /// The transaction has reserved all keys that it uses in this group.
@@ -107,6 +113,11 @@ public sealed interface Step {
         out.u8(7);
         out.list(prepares, Step::write);
       }
+      case Explain(var id, var part) -> {
+        out.u8(11);
+        TransactionId.CODEC.write(id, out);
+        TransactionPart.CODEC.write(part, out);
+      }
       case ListOpen _ -> out.u8(9);
       case RecallAll _ -> out.u8(10);
       case Recall(var id, int participant) -> {
@@ -142,6 +153,7 @@ public sealed interface Step {
       case 8 -> new Recall(TransactionId.CODEC.read(in), in.u32());
       case 9 -> new ListOpen();
       case 10 -> new RecallAll();
+      case 11 -> new Explain(TransactionId.CODEC.read(in), TransactionPart.CODEC.read(in));
       default -> throw new MalformedException("unknown step of a transaction: " + kind);
     };
   }

@@ -21,7 +21,7 @@ public final class CallTimer {
     QUEUE,
     FORWARDED,
     READ_INDEX,
-    BACKUP,
+    PAUSE,
     LOCKS,
     READING,
     CONSENSUS,
@@ -35,6 +35,8 @@ public final class CallTimer {
   private long startedAt;
   private long enteredAt;
   private long forwardedTo;
+  private String slowestGroup = "";
+  private long slowestStepNanos;
 
   /// The present phase; null unless the timer runs.
   private @Nullable Phase phase;
@@ -87,6 +89,19 @@ public final class CallTimer {
       forwardedTo = node;
       enter(Phase.FORWARDED);
     }
+  }
+
+  /// Notes how long a group has taken for one step of a commit.
+  public void onStep(String group, long stepNanos) {
+    if (phase != null && stepNanos > slowestStepNanos) {
+      slowestGroup = group;
+      slowestStepNanos = stepNanos;
+    }
+  }
+
+  /// The group that has taken longest for a step of the call's commit; empty if there is none.
+  String slowestGroup() {
+    return slowestGroup;
   }
 
   /// Stops timing the call.

@@ -101,7 +101,9 @@ public final class SlowCalls {
       if (timer.nanosIn(phase) > timer.totalNanos() / 100) {
         var name = phase.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         var to = phase == Phase.FORWARDED ? " to " + nameOfNode.apply(timer.forwardedTo()) : "";
-        phases.add(name + to + " " + millis(timer.nanosIn(phase)));
+        boolean hasGroup = phase == Phase.COMMIT && !timer.slowestGroup().isEmpty();
+        var in = hasGroup ? " waiting longest for group " + timer.slowestGroup() : "";
+        phases.add(name + to + " " + millis(timer.nanosIn(phase)) + in);
       }
     }
     return "%s took %s (%s): %s"

@@ -10,6 +10,7 @@ final class Load {
   long responseBytes;
   long refusals;
   long heldBytes;
+  long conflicts;
 
   void add(int moreCalls, long ofRequests, long ofResponses, boolean isRefused) {
     calls += moreCalls;
@@ -24,6 +25,7 @@ final class Load {
     responseBytes += other.getResponseBytes();
     refusals += other.getRefusals();
     heldBytes += other.getHeldBytes();
+    conflicts += other.getConflicts();
   }
 
   /// Turns the counters of a longer time into those of one second.
@@ -32,11 +34,13 @@ final class Load {
     requestBytes = Math.round((double) requestBytes / seconds);
     responseBytes = Math.round((double) responseBytes / seconds);
     refusals = Math.round((double) refusals / seconds);
+    conflicts = Math.round((double) conflicts / seconds);
   }
 
   /// One number that combines calls, bytes and memory, so that loads can be compared.
   long weight() {
-    return (calls + refusals) * Prices.of(0) + Prices.of(requestBytes + responseBytes + heldBytes);
+    return (calls + refusals + conflicts) * Prices.of(0)
+        + Prices.of(requestBytes + responseBytes + heldBytes);
   }
 
   ClientLoad.Builder message() {
@@ -45,6 +49,7 @@ final class Load {
         .setRequestBytes(requestBytes)
         .setResponseBytes(responseBytes)
         .setRefusals(refusals)
-        .setHeldBytes(heldBytes);
+        .setHeldBytes(heldBytes)
+        .setConflicts(conflicts);
   }
 }

@@ -74,9 +74,13 @@ final class Sample {
   /// user and of its address.
   List<Load> ofCaller(String group, String user, String address) {
     return List.of(
-        groups.row(group, ByteString.EMPTY, true),
+        ofGroup(group),
         users.row(group, ByteString.copyFromUtf8(user), false),
         addresses.row(group, ByteString.copyFromUtf8(address), false));
+  }
+
+  Load ofGroup(String group) {
+    return groups.row(group, ByteString.EMPTY, true);
   }
 
   Load ofKey(String group, Bytes key) {
@@ -122,7 +126,7 @@ final class Sample {
       if (group.name().equals(AccountTree.STRANGERS) && group.connections() == 0) {
         continue; // skip the calls of other nodes, such as the one that asks for this sample
       }
-      groups.row(group.name(), ByteString.EMPTY, true).heldBytes += group.bytes();
+      ofGroup(group.name()).heldBytes += group.bytes();
       addLargest(group.children(), group, users);
       addLargest(
           group.children().stream().flatMap(user -> user.children().stream()).toList(),

@@ -34,6 +34,10 @@ public final class Traffic {
       return load.refusals;
     }
 
+    public long conflicts() {
+      return load.conflicts;
+    }
+
     public DurationHistogram latency() {
       return latency;
     }
@@ -136,6 +140,19 @@ public final class Traffic {
         int parts = uses.size();
         countKey(
             group, keys.getFirst().from(), requestBytes / parts, responseBytes / parts, isRefused);
+      }
+    }
+  }
+
+  /// Counts a transaction that a conflict in a group has aborted.
+  ///
+  /// @param key empty if it is unknown
+  public void countConflict(String group, Bytes key) {
+    totalsOf(group).load.conflicts++;
+    if (sample != null) {
+      sample.ofGroup(group).conflicts++;
+      if (!key.isEmpty()) {
+        sample.ofKey(group, key).conflicts++;
       }
     }
   }

@@ -103,7 +103,7 @@ class SlowCallsTest implements Scheduler {
     timer.enter(Phase.CONSENSUS);
     pass(100);
     timer.enterAt(Phase.APPLYING, now - 30 * MILLISECOND);
-    timer.enter(Phase.BACKUP);
+    timer.enter(Phase.PAUSE);
     pass(1); // too short to be shown
     end(timer, "Put");
 

@@ -259,6 +259,14 @@ public final class KvReads {
         then);
   }
 
+  /// Answers with a key that has changed since a transaction read it: see [ReadCheck#changedKey].
+  public void findChanged(List<SeenRange> seen, Requester requester, Consumer<Outcome> then) {
+    submit(
+        state -> new Outcome.Done(state.revisions().newest(), ReadCheck.changedKey(seen, state)),
+        requester,
+        then);
+  }
+
   /// Reads the keys attached to a lease, encoded as the end of a `LeaseTimeToLiveResponse`.
   ///
   /// @param readable the call is denied if the lease has a key outside this set

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.store.etcd.commit.TransactionRecord.Holding;
 import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
 import io.quorate.store.etcd.commit.TransactionRecord.Reserved;
+import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
@@ -184,6 +185,24 @@ final class KeyLocks {
       by = against(ops.get(i), self);
     }
     return by;
+  }
+
+  /// A key whose lock blocks a transaction; null if there is none. For the delete of a range, it is
+  /// the start of that range.
+  @Nullable Bytes lockedKey(Footprint keys, TransactionId self) {
+    for (var range : keys.read().ranges()) {
+      for (var each : range.select(written).entrySet()) {
+        if (!each.getValue().equals(self)) {
+          return each.getKey();
+        }
+      }
+    }
+    for (var range : keys.written().ranges()) {
+      if (againstWrite(range, self) != null) {
+        return range.from();
+      }
+    }
+    return null;
   }
 
   /// The owner of a lock that prevents a lease from ending; null if there is none.

@@ -110,6 +110,25 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
     return of(reads, state.keys(), state.revisions()).isUnchanged && !mayHaveDeletes(reads, state);
   }
 
+  /// Looks for a key that was written or deleted since it was read, to explain a conflict. The
+  /// search is bounded, so it may miss such a key.
+  ///
+  /// @return empty if it has found none
+  public static Bytes changedKey(List<SeenRange> reads, StoreView state) {
+    long readAt = reads.stream().mapToLong(SeenRange::revision).max().orElse(0);
+    int steps = 2 * WriteLimits.MAX_READ_KEYS;
+    for (var range : scannedBy(reads)) {
+      try (var walk = state.keys().walkWithDeleted(range)) {
+        while (steps-- > 0 && walk.next()) {
+          if (walk.version().mod() > readAt) {
+            return walk.key().detach();
+          }
+        }
+      }
+    }
+    return Bytes.EMPTY;
+  }
+
   private static boolean mayHaveDeletes(List<SeenRange> reads, StoreView state) {
     // A read of a single key that existed needs no search for deletes, because the key's unchanged
     // revision already shows that it was not deleted.

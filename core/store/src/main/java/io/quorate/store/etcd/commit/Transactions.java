@@ -9,6 +9,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.alarm.Alarms;
+import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.commit.TransactionCommands.Decide;
@@ -24,6 +25,7 @@ import io.quorate.store.etcd.commit.TransactionRecord.Reserved;
 import io.quorate.store.etcd.keys.KvWrites;
 import io.quorate.store.etcd.lease.Leases;
 import io.quorate.store.etcd.query.ResponseBudget;
+import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.SeenRange;
@@ -31,14 +33,12 @@ import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.KeySet;
-import io.quorate.store.storage.mvcc.Keys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions across groups in which this group takes part now.
@@ -194,6 +194,11 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return holding.isEmpty() ? null : locks.against(request, null);
   }
 
+  /// A key of a transaction's part that another transaction has locked; null if there is none.
+  public @Nullable Bytes lockedKeyOf(TransactionId id, Footprint keys) {
+    return holding.isEmpty() ? null : locks.lockedKey(keys, id);
+  }
+
   /// The transaction whose lock prevents a lease from ending; null if there is none.
   @Override
   public @Nullable TransactionId lockOnLease(long id) {
@@ -223,15 +228,21 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     if (by != null) {
       return new Outcome.Locked(by);
     }
-    var leases = new TreeSet<Long>();
-    var failure = check(part, leases::add);
+    var checked = check(part);
+    var leases = new TreeSet<>(checked.leases());
+    var failure = failureOf(checked);
     if (failure != null) {
       return new Outcome.Failed(failure);
     }
+    Action.addLeases(part.writes(), leases);
     leases.remove(0L);
     var now =
         new Prepared(
-            asked.id(), context.position(), asked.acknowledged(), List.copyOf(leases), part);
+            asked.id(),
+            context.position(),
+            asked.acknowledged(),
+            List.copyOf(leases),
+            checked.plainPart());
     if (held != null) {
       release(held);
     }
@@ -239,7 +250,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     TransactionRecord.put(context.memtable(), now.id(), now);
     var written =
         new KeySet(
-            KeyLocks.writtenKeys(part).stream().map(key -> KeyRange.of(key, Bytes.EMPTY)).toList());
+            KeyLocks.writtenKeys(now.part()).stream()
+                .map(key -> KeyRange.of(key, Bytes.EMPTY))
+                .toList());
     for (var read : reads) {
       if (read.keys.stream().anyMatch(written::overlaps)) {
         read.onLock(now.id(), context.revision());
@@ -264,37 +277,33 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     if (closed != null) {
       return whyClosed();
     }
-    var invalid = part.check(Integer.MAX_VALUE);
+    var invalid =
+        part.isPlain() || context.hasLevel(FeatureLevel.READ_VERSIONS)
+            ? part.check(Integer.MAX_VALUE)
+            : Failure.UNSUPPORTED_IN_TRANSACTION;
     return invalid != null || part.isReadOnly()
         ? invalid
         : context.get(Alarms.class).refusal(part.writes());
   }
 
-  /// Checks whether this group's part of a transaction can be committed now. Returns the failure,
-  /// or null if it can.
-  ///
-  /// @param leases receives the leases that the part depends on, and 0 for a key without a lease
-  private @Nullable Failure check(TransactionPart part, LongConsumer leases) {
-    var prepared = context.prepared(ReadCheck.class);
-    var checked =
-        prepared == null
-            ? ReadCheck.of(part.reads(), context.keys(), context.storage().revisions())
-            : prepared;
-    if (!checked.isUnchanged()) {
-      return Failure.TRANSACTION_CONFLICT;
+  private PartCheck check(TransactionPart part) {
+    var prepared = context.prepared(PartCheck.class);
+    return prepared == null
+        ? new PartCheck(part, context.keys(), context.storage().revisions())
+        : prepared;
+  }
+
+  /// Why this group's part of a transaction cannot be committed now; null if it can.
+  private @Nullable Failure failureOf(PartCheck checked) {
+    if (checked.failure() != null) {
+      return checked.failure();
     }
-    checked.leases().forEach(leases::accept);
-    for (var op : part.writes().success()) {
-      if (op instanceof Request.Put put) {
-        if (put.lease() != 0 && !context.get(Leases.class).contains(put.lease())) {
-          return Failure.LEASE_NOT_FOUND;
-        }
-        leases.accept(put.lease());
+    for (var op : checked.plainPart().writes().success()) {
+      if (op instanceof Request.Put put
+          && put.lease() != 0
+          && !context.get(Leases.class).contains(put.lease())) {
+        return Failure.LEASE_NOT_FOUND;
       }
-    }
-    for (var key : KeyLocks.writtenKeys(part)) {
-      var version = context.keys().live(key, Keys.NEWEST);
-      leases.accept(version == null ? 0 : version.lease());
     }
     return null;
   }
@@ -345,7 +354,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   }
 
   /// Decides a transaction in its coordinator. A failure means that the transaction is aborted,
-  /// unless an alarm has caused the failure.
+  /// unless an alarm has caused the failure. If the transaction has additions and no other group,
+  /// the response has their [results][PartCheck#SUMS].
   Outcome decide(Decide asked) {
     long session = context.command().session();
     long number = context.command().sequence();
@@ -355,16 +365,22 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     if (failure == null && !holding.isEmpty() && locks.against(part, id) != null) {
       failure = Failure.TRANSACTION_CONFLICT;
     }
-    failure = failure == null ? check(part, lease -> {}) : failure;
+    if (failure != null) {
+      return new Outcome.Failed(failure);
+    }
+    var checked = check(part);
+    failure = failureOf(checked);
     if (failure != null) {
       return new Outcome.Failed(failure);
     }
     end(id);
-    write(part);
+    write(checked.plainPart());
     if (!asked.participants().isEmpty()) {
       var decision = new Committed(id, asked.participants());
       decisions.put(id, decision);
       TransactionRecord.put(context.memtable(), id, decision);
+    } else if (!checked.sums().isEmpty()) {
+      return new Outcome.Done(context.revision(), PartCheck.SUMS.encode(checked.sums()));
     }
     return context.done();
   }

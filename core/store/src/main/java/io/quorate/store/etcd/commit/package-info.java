@@ -12,7 +12,8 @@
 /// | `TXN_SUSPEND`, `TXN_RESUME` | a group that a restore replaces | refuses transactions until the restore ends |
 ///
 /// - A prepared transaction cannot fail to commit. So its keys and their leases are locked, and
-///   neither quota nor alarms are checked again.
+///   neither quota nor alarms are checked again. [PartCheck] computes its sums, and lists the keys
+///   of the ranges that it deletes, before it is stored.
 /// - `TXN_DECIDE` is a command of the client's session. The session keeps the first decision as
 ///   long as the client needs it, and accepts no decision afterwards. `SETTLE` records "aborted"
 ///   unless the transaction is decided.

@@ -21,8 +21,13 @@ public sealed interface Notice {
   /// most `nanos`.
   record Pause(long nanos) implements Notice {}
 
-  /// Withdraws an earlier [Claim] or [Pause], which is identified by the log position of its
-  /// command.
+  /// Announces that a read version needs a moment without prepared writes in this group. New
+  /// transactions wait before they lock keys here, for at most `nanos`.
+  ///
+  /// @param stopsWrites whether all other writes of this group wait too
+  record GroupPause(long nanos, boolean stopsWrites) implements Notice {}
+
+  /// Withdraws an earlier notice, which is identified by the log position of its command.
   record Release(long position) implements Notice {}
 
   /// Is told of each [Notice] when its command is applied, also when the log is replayed.
@@ -35,6 +40,7 @@ public sealed interface Notice {
         private static final int CLAIM = 1;
         private static final int RELEASE = 2;
         private static final int PAUSE = 3;
+        private static final int GROUP_PAUSE = 4;
 
         @Override
         public void write(Notice notice, WireWriter out) {
@@ -47,6 +53,11 @@ public sealed interface Notice {
             case Pause(long nanos) -> {
               out.u8(PAUSE);
               out.varint(nanos);
+            }
+            case GroupPause(long nanos, boolean stopsWrites) -> {
+              out.u8(GROUP_PAUSE);
+              out.varint(nanos);
+              out.bool(stopsWrites);
             }
             case Release(long position) -> {
               out.u8(RELEASE);
@@ -62,6 +73,7 @@ public sealed interface Notice {
             case CLAIM ->
                 new Claim(Footprint.of(KeyRange.LIST_CODEC.read(in), KeyRange.LIST_CODEC.read(in)));
             case PAUSE -> new Pause(in.count());
+            case GROUP_PAUSE -> new GroupPause(in.count(), in.bool());
             case RELEASE -> new Release(in.u64());
             default -> throw new MalformedException("unknown kind of notice: " + kind);
           };

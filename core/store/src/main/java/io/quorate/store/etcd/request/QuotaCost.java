@@ -22,7 +22,8 @@ public final class QuotaCost {
     };
   }
 
-  /// The most that a request may store. A put with `ignore_value` stores the present value again.
+  /// The most that a request may store. A put with `ignore_value` stores the present value again,
+  /// unless it is an [Addition].
   ///
   /// @param maxValueBytes the size that a stored value may have
   public static long mostStored(Request request, long maxValueBytes) {
@@ -44,7 +45,7 @@ public final class QuotaCost {
 
   private static long keptValues(Request request) {
     return switch (request) {
-      case Request.Put put -> put.ignoreValue() ? 1 : 0;
+      case Request.Put put -> put.ignoreValue() && put.value().isEmpty() ? 1 : 0;
       case Request.Txn txn -> Math.max(keptValues(txn.success()), keptValues(txn.failure()));
       default -> 0;
     };

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a transaction across groups has read in one group, and what it will write there.
 ///
-/// @param writes puts and deletes of single keys, as the operations of a transaction without
-///   conditions
+/// @param writes puts, [additions][Addition] and deletes, as the operations of a transaction
+///   without conditions. The deletes of ranges take effect first
 /// @param encodedWrites the writes as the client encoded them
 public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes encodedWrites) {
   public static final Codec<TransactionPart> CODEC =
@@ -41,7 +41,7 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
     return new TransactionPart(reads, Request.Txn.read(encodedWrites), encodedWrites);
   }
 
-  /// Returns the key that a put or a delete of a single key changes.
+  /// Returns the key that a put or a delete changes, or the first key of its range.
   public static Bytes keyOf(Request.Op write) {
     return switch (write) {
       case Request.Put put -> put.key();
@@ -53,6 +53,16 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
   /// Whether this part of the transaction writes nothing.
   public boolean isReadOnly() {
     return writes.success().isEmpty();
+  }
+
+  /// Whether all writes are puts and deletes of single keys, whose effect depends on no stored
+  /// data.
+  public boolean isPlain() {
+    return writes.success().stream().noneMatch(op -> isRangeDelete(op) || Addition.of(op) != null);
+  }
+
+  public static boolean isRangeDelete(Request.Op op) {
+    return op instanceof Request.DeleteRange delete && !delete.keys().isSingle();
   }
 
   /// The failure of an invalid part; null if it is valid.
@@ -71,17 +81,24 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
       }
       keys += Math.min(read.count(), WriteLimits.MAX_READ_KEYS + 1L);
     }
-    return keys > WriteLimits.MAX_READ_KEYS
-        ? Failure.TOO_MANY_READ_KEYS
-        : Validation.check(writes, maxOps);
+    if (keys > WriteLimits.MAX_READ_KEYS) {
+      return Failure.TOO_MANY_READ_KEYS;
+    } else if (writes.success().size() > maxOps) {
+      return Failure.TOO_MANY_OPS;
+    } else if (writes.success().stream().anyMatch(op -> keyOf(op).isEmpty())) {
+      return Failure.EMPTY_KEY;
+    }
+    var ofSingleKeys = writes.success().stream().filter(op -> !isRangeDelete(op)).toList();
+    return PutConflicts.check(new Request.Txn(List.of(), ofSingleKeys, List.of()));
   }
 
   /// Whether a transaction across groups may contain an operation. The supported operations are
   /// those that are certain to succeed once the transaction is prepared.
   private static boolean isSupported(Request.Op op) {
     return switch (op) {
-      case Request.Put put -> !put.ignoreValue() && !put.ignoreLease();
-      case Request.DeleteRange delete -> delete.keys().isSingle();
+      case Request.Put put ->
+          !put.ignoreLease() && (!put.ignoreValue() || Addition.of(put) != null);
+      case Request.DeleteRange _ -> true;
       default -> false;
     };
   }

@@ -5,7 +5,7 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.commit.ReadCheck;
+import io.quorate.store.etcd.commit.PartCheck;
 import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Request;
@@ -125,7 +125,8 @@ public final class ApplyGate {
     if (!new ScanBudget(layers, limits.loopKeys()).isExceededBy(scans)) {
       return true;
     }
-    if (scans.seen().isEmpty()) {
+    var part = scans.lastPart();
+    if (part == null) {
       boolean isInSession = Command.isInSession(next);
       var budget = context.get(KeyCommands.class).responseBudget(isInSession);
       prepare(
@@ -136,7 +137,7 @@ public final class ApplyGate {
           budget::heldBytes,
           ready);
     } else {
-      prepare(state -> ReadCheck.of(scans.seen(), state.keys(), state.revisions()), () -> 0, ready);
+      prepare(state -> new PartCheck(part, state.keys(), state.revisions()), () -> 0, ready);
     }
     return false;
   }

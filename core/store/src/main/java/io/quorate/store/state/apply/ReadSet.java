@@ -8,7 +8,6 @@ import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.keys.Transaction;
 import io.quorate.store.etcd.request.Compare;
 import io.quorate.store.etcd.request.Request;
-import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionPart;
 import io.quorate.store.etcd.watch.WriteObserver;
 import io.quorate.store.storage.memtable.LayeredKeys;
@@ -41,7 +40,7 @@ public final class ReadSet implements Action.Reads {
 
   private final List<Range> ranges = new ArrayList<>();
   private final List<Long> leases = new ArrayList<>();
-  private final List<SeenRange> seen = new ArrayList<>();
+  private @Nullable TransactionPart lastPart;
 
   /// The number of commands whose reads have been added.
   private int commands;
@@ -117,9 +116,9 @@ public final class ReadSet implements Action.Reads {
     return leases;
   }
 
-  /// The ranges that transactions across groups have read, and that the commands have to check.
-  List<SeenRange> seen() {
-    return seen;
+  /// The last part of a transaction that the commands have to check; null if there is none.
+  @Nullable TransactionPart lastPart() {
+    return lastPart;
   }
 
   @Override
@@ -142,7 +141,7 @@ public final class ReadSet implements Action.Reads {
     if (part.check(Integer.MAX_VALUE) != null) {
       return; // The command will fail without reading anything.
     }
-    seen.addAll(part.reads());
+    lastPart = part;
     for (var range : ReadCheck.scannedBy(part.reads())) {
       if (part.reads().size() > MAX_FETCHED_READS) {
         ranges.add(new Range(range, false, commands));

@@ -3,6 +3,7 @@ package io.quorate.store.etcd.commit;
 import static io.quorate.store.StoreHarness.deleteOf;
 import static io.quorate.store.StoreHarness.putOf;
 import static io.quorate.store.StoreHarness.rangeOf;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.AlarmRequest;
@@ -385,12 +386,73 @@ class TransactionsTest {
     assertThat(checksByReader).isOne();
   }
 
+  private static RequestOp add(String key, Object amount) {
+    return put(putOf(key, amount.toString()).setIgnoreValue(true));
+  }
+
+  private static RequestOp delete(String key, String end) {
+    return RequestOp.newBuilder().setRequestDeleteRange(deleteOf(key, end)).build();
+  }
+
+  private void allowAdditions() {
+    store.entry(StoreHarness.raiseLevel(FeatureLevel.READ_VERSIONS.number()));
+  }
+
+  @Test
+  void additionIsCheckedAndLockedByItsPrepare() throws Exception {
+    allowAdditions();
+    store.put("text", "five");
+    store.put("high", String.valueOf(Long.MAX_VALUE - 1));
+    assertThat(prepare(ONE, part(List.of(), add("text", 1))))
+        .isEqualTo(new Outcome.Failed(Failure.NOT_A_NUMBER));
+    assertThat(prepare(ONE, part(List.of(), add("high", 2))))
+        .isEqualTo(new Outcome.Failed(Failure.SUM_OVERFLOWS));
+    assertThat(prepare(ONE, part(List.of(), add("high", "one"))))
+        .isEqualTo(new Outcome.Failed(Failure.UNSUPPORTED_IN_TRANSACTION));
+    long position = prepared(ONE, part(List.of(), add("high", 1), add("absent", -3)));
+    assertThat(prepare(TWO, part(List.of(), add("high", 1)))).isEqualTo(new Outcome.Locked(ONE));
+    finish(ONE, position);
+    assertThat(get("high")).isEqualTo(String.valueOf(Long.MAX_VALUE));
+    assertThat(get("absent")).isEqualTo("-3");
+  }
+
+  @Test
+  void deletedRangeIsLockedAndTakesEffectFirst() throws Exception {
+    allowAdditions();
+    List.of("k1", "k2", "k3", "l").forEach(key -> store.put(key, "7"));
+    long position = prepared(ONE, part(List.of(), put("k2"), add("k3", 1), delete("k", "l")));
+    assertThat(prepare(TWO, part(List.of(), put("k9")))).isEqualTo(new Outcome.Locked(ONE));
+    assertThat(prepare(TWO, part(List.of(seen("k1", "", 1))))).isEqualTo(new Outcome.Locked(ONE));
+    prepared(TWO, part(List.of(), put("l")));
+    var stored =
+        TransactionRecord.CODEC.decode(
+            TransactionRecord.CODEC.encode(
+                requireNonNull(store.store.transactions().holding(ONE))));
+    assertThat(stored).isEqualTo(store.store.transactions().holding(ONE));
+    finish(ONE, position);
+    assertThat(List.of(get("k1"), get("k2"), get("k3"), get("l")))
+        .containsExactly("", "new", "1", "7");
+  }
+
+  @Test
+  void deletedKeysCountTowardsTheLimitAndAreScannedByAReader() throws Exception {
+    allowAdditions();
+    IntStream.range(0, WriteLimits.MAX_READ_KEYS).forEach(i -> store.put("k" + i, ""));
+    store.put("other", "");
+    assertThat(prepare(ONE, part(List.of(seen("other", "", 1)), delete("k", "l"))))
+        .isEqualTo(new Outcome.Failed(Failure.TOO_MANY_READ_KEYS));
+    finish(ONE, prepared(ONE, part(List.of(), delete("k", "l"))));
+    assertThat(checksByReader).isEqualTo(2);
+    assertThat(store.range("k", "l").range().getCount()).isZero();
+  }
+
+  /// Additions and deletes of ranges are refused below their feature level.
   @Test
   void partsAreValidated() {
     var range = RequestOp.newBuilder().setRequestRange(rangeOf("a", "")).build();
     var deleteAll = RequestOp.newBuilder().setRequestDeleteRange(deleteOf("a", "z")).build();
     var keeping = put(PutRequest.newBuilder().setKey(putOf("a", "").getKey()).setIgnoreValue(true));
-    for (var unsupported : List.of(range, deleteAll, keeping)) {
+    for (var unsupported : List.of(range, deleteAll, keeping, add("a", 1))) {
       assertThat(prepare(ONE, part(List.of(), unsupported)))
           .isEqualTo(new Outcome.Failed(Failure.UNSUPPORTED_IN_TRANSACTION));
     }

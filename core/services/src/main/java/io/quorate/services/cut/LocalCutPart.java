@@ -1,4 +1,4 @@
-package io.quorate.services.backup;
+package io.quorate.services.cut;
 
 import static java.util.Objects.requireNonNull;
 
@@ -12,6 +12,7 @@ import io.quorate.services.peers.Cut.State;
 import io.quorate.services.peers.Cut.Step;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.state.snapshot.StoreSnapshot;
 import io.quorate.store.storage.space.HeldStates;
 import java.util.function.Consumer;
@@ -31,7 +32,8 @@ final class LocalCutPart implements CutPart {
   @Override
   public void run(Step step, Consumer<Report> then) {
     if (step == Step.BARRIER) {
-      group.group().barrier(Callback.of(_ -> then.accept(report()), _ -> then.accept(failure())));
+      Callback<Outcome> failed = Callback.of(_ -> {}, _ -> then.accept(failure()));
+      group.afterBarrier(failed, () -> then.accept(report()));
     } else if (step == Step.TAKE && !group.group().isStopped() && !isUnchanged()) {
       take(then);
     } else {

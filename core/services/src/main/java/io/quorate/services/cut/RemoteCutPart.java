@@ -1,4 +1,4 @@
-package io.quorate.services.backup;
+package io.quorate.services.cut;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;

@@ -1,13 +1,13 @@
-package io.quorate.services.backup;
+package io.quorate.services.cut;
 
 import io.quorate.services.peers.Cut.Report;
 import io.quorate.services.peers.Cut.Step;
 import io.quorate.services.rpc.StreamRpc;
 import java.util.function.Consumer;
 
-/// One group in a [ConsistentCut]: a replica, and the snapshot that it holds. It takes one step at
-/// a time.
-interface CutPart {
+/// One group in a [ConsistentCut]: a replica, and the snapshot that it holds for a backup. It takes
+/// one step at a time.
+public interface CutPart {
   /// Runs one step of the cut on this group's replica.
   ///
   /// @param then receives the report, possibly before this method returns
