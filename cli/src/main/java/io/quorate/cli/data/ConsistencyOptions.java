@@ -53,10 +53,12 @@ final class ConsistencyOptions {
     }
   }
 
+  boolean isChosen() {
+    return !level.isEmpty() || maxStaleness != null || minRevision != 0;
+  }
+
   private QuorateClient applyTo(QuorateClient client) {
-    return level.isEmpty() && maxStaleness == null && minRevision == 0
-        ? client
-        : client.reading(consistency().atLeast(minRevision));
+    return isChosen() ? client.reading(consistency().atLeast(minRevision)) : client;
   }
 
   private Consistency consistency() {

@@ -4,8 +4,11 @@ import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Found;
+import io.quorate.client.Query;
+import io.quorate.client.QuorateClient;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,6 +26,12 @@ public final class GetCommand extends ClusterCommand {
       description = "Print only the value, byte for byte and without a line end.")
   boolean raw;
 
+  @Option(
+      names = "--at",
+      paramLabel = "VERSION",
+      description = "Read the moment of a read version. See quorate read-version.")
+  @Nullable String at;
+
   @Override
   public Integer call() throws IOException {
     if (raw && (output.isJson() || !get.keys.isSingle() || get.countOnly || get.keysOnly)) {
@@ -30,7 +39,7 @@ public final class GetCommand extends ClusterCommand {
     }
     try (var client = cluster.connect()) {
       var query = get.operation();
-      var found = level.get(client, query);
+      var found = at == null ? level.get(client, query) : getAt(at, client, query);
       if (output.isJson()) {
         output.json(Json.of(found, query));
       } else {
@@ -38,6 +47,18 @@ public final class GetCommand extends ClusterCommand {
       }
       return found.count() == 0 ? 1 : 0;
     }
+  }
+
+  private Found getAt(String text, QuorateClient client, Query query) {
+    var version = ReadVersionCommand.parse("at", text);
+    if (query.revision() != 0 || level.isChosen()) {
+      throw new UsageException("--at sets the revision: leave out --rev and the consistency level");
+    } else if (!version.groups().contains(cluster.groupName())) {
+      throw new UsageException(
+          "the read version lacks group %s: name one of %s with --group"
+              .formatted(cluster.groupName(), String.join(", ", version.groups())));
+    }
+    return client.at(version).get(query);
   }
 
   private void print(Found found) {

@@ -107,7 +107,7 @@ public final class WatchCommand extends ClusterCommand {
         if (output.isJson()) {
           output.json(json(event));
         } else {
-          print(event);
+          output.line(text(event));
         }
       });
       if (output.isClosed()) {
@@ -135,7 +135,7 @@ public final class WatchCommand extends ClusterCommand {
     return String.format(Locale.ROOT, "%-8s  %8d", kind, at);
   }
 
-  private void print(Event event) {
+  static String text(Event event) {
     var kv = event.keyValue();
     var line =
         new StringBuilder(line(event.kind().name(), kv.modRevision()))
@@ -148,14 +148,14 @@ public final class WatchCommand extends ClusterCommand {
     if (before != null) {
       line.append("  (before: ").append(Text.cell(before.value())).append(')');
     }
-    output.line(line.toString());
+    return line.toString();
   }
 
   private static JsonObject object(String type, long revision) {
     return Json.object("type", type, "revision", revision);
   }
 
-  private static JsonObject json(Event event) {
+  static JsonObject json(Event event) {
     boolean isPut = event.kind() == Event.Kind.PUT;
     var object = object(isPut ? "put" : "delete", event.keyValue().modRevision());
     if (isPut) {

@@ -20,6 +20,7 @@ public record ClusterLoad(
   /// @param calls the number of calls, including the refused ones
   /// @param refusals the calls that a rate limit or an overload has turned away
   /// @param heldBytes the memory that the nodes hold for these clients; 0 for a prefix
+  /// @param conflicts the transactions that a conflict has aborted; 0 for a user and an address
   public record Row(
       String group,
       ByteSequence name,
@@ -27,7 +28,8 @@ public record ClusterLoad(
       long requestBytes,
       long responseBytes,
       long refusals,
-      long heldBytes) {}
+      long heldBytes,
+      long conflicts) {}
 
   static ClusterLoad of(TopResponse response) {
     return new ClusterLoad(
@@ -48,7 +50,8 @@ public record ClusterLoad(
                 each.getRequestBytes(),
                 each.getResponseBytes(),
                 each.getRefusals(),
-                each.getHeldBytes()))
+                each.getHeldBytes(),
+                each.getConflicts()))
         .toList();
   }
 }

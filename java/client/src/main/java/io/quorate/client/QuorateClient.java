@@ -8,8 +8,10 @@ import io.quorate.client.core.KeyValueCalls;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.BufferedTransaction;
+import io.quorate.client.core.recipes.GroupVersion;
 import io.quorate.client.core.recipes.LockQueue;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -328,9 +330,13 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
 
   /// Runs a function that reads and writes keys, in one group or several, as if no other client
   /// were active. The function runs again if another client has changed what it had read, until
-  /// this client's timeout. The function should be short and have no other effects.
+  /// this client's timeout, which covers all attempts. The function should have no other effects.
   ///
-  /// An exception of the function ends the transaction without effect.
+  /// The function may see stale or inconsistent data, but its result or exception reaches the
+  /// caller only if its reads were right. An exception ends the transaction without effect.
+  ///
+  /// A function that writes should be short. One that only reads runs again at a [ReadVersion]
+  /// after a conflict, where no writer can disturb it.
   public <T> T atomically(Function<SoftwareTransaction, T> function) {
     return SoftwareTransaction.run(calls, function);
   }
@@ -339,6 +345,32 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   /// repeats the transaction after a conflict.
   public SoftwareTransaction begin() {
     return new SoftwareTransaction(calls, new BufferedTransaction());
+  }
+
+  /// Returns a moment of some groups that lies within this call. If they are busy, their writes
+  /// pause briefly, and the call may wait a few seconds for its turn.
+  ///
+  /// @param groups the names of the groups; none for this client's own group
+  public ReadVersion readVersion(String... groups) {
+    return readVersion(List.of(groups));
+  }
+
+  public ReadVersion readVersion(Collection<String> groups) {
+    var names = groups.isEmpty() ? List.of(calls.view().group()) : List.copyOf(groups);
+    // An invalid name has to throw on this thread, not on the client's loop.
+    names.forEach(calls.view()::inGroup);
+    return new ReadVersion(calls.run(task -> GroupVersion.request(task, names)));
+  }
+
+  /// Returns a reader for the moment of a read version, which begins in this client's group.
+  public VersionReader at(ReadVersion version) {
+    return new VersionReader(calls, version);
+  }
+
+  /// Reports the changes of several groups in batches of whole transactions, until the result is
+  /// closed. It reconnects when a node fails.
+  public Subscription feed(Feed feed, FeedListener listener) {
+    return FeedEvents.begin(calls, feed, listener);
   }
 
   /// Stores a key that is deleted when this program ends, or 30 seconds after the program was cut

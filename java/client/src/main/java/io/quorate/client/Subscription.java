@@ -1,10 +1,12 @@
 package io.quorate.client;
 
+import io.grpc.Status;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
+import io.quorate.client.shell.CallbackThreads;
 import io.quorate.client.shell.ListenerQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -74,6 +76,33 @@ public final class Subscription implements AutoCloseable {
     listener.call(call);
     listener.afterCalls(() -> shell.post(() -> returned.complete(Done.DONE)));
     return returned;
+  }
+
+  /// Ends a watch or a feed, and tells its listener why.
+  ///
+  /// @param oldest if a compaction is the cause, the oldest revision that is left; otherwise 0
+  void tellEnd(CallError why, long oldest) {
+    tellLast(() ->
+        onAbort.accept(
+            oldest > 0 ? new QuorateException.Compacted(oldest) : QuorateException.of(why)));
+  }
+
+  /// Wraps a call of the listener so that an exception ends a watch or a feed. A listener that has
+  /// thrown may have missed a change, so it must get no further ones.
+  Runnable endingOnFailure(Runnable call) {
+    return () -> {
+      try {
+        call.run();
+      } catch (RuntimeException | Error e) {
+        close();
+        CallbackThreads.report(e);
+        onAbort.accept(
+            new QuorateException.Refused(
+                Status.CANCELLED
+                    .withDescription("the listener of the watch threw " + e)
+                    .withCause(e)));
+      }
+    };
   }
 
   void tellLast(Runnable call) {

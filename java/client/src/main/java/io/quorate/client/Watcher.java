@@ -1,11 +1,9 @@
 package io.quorate.client;
 
-import io.grpc.Status;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.ResumingWatch;
-import io.quorate.client.shell.CallbackThreads;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -53,48 +51,30 @@ public final class Watcher implements AutoCloseable {
   private final class Events implements ResumingWatch.Listener {
     @Override
     public void onBegin(long revision) {
-      subscription.tell(endingOnFailure(() -> listener.onBegin(revision)));
+      subscription.tell(subscription.endingOnFailure(() -> listener.onBegin(revision)));
     }
 
     @Override
     public Promise<Done> onEvents(List<io.quorate.api.mvcc.Event> events) {
       return subscription.tellAndWait(
-          endingOnFailure(() -> listener.onEvents(events.stream().map(Event::of).toList())));
+          subscription.endingOnFailure(
+              () -> listener.onEvents(events.stream().map(Event::of).toList())));
     }
 
     @Override
     public void onProgress(long revision) {
-      subscription.tell(endingOnFailure(() -> listener.onProgress(revision)));
+      subscription.tell(subscription.endingOnFailure(() -> listener.onProgress(revision)));
     }
 
     @Override
     public void onInterruption(CallError why) {
-      subscription.tell(endingOnFailure(() -> listener.onInterruption(QuorateException.of(why))));
+      subscription.tell(
+          subscription.endingOnFailure(() -> listener.onInterruption(QuorateException.of(why))));
     }
 
     @Override
     public void onEnd(CallError why, long oldest) {
-      subscription.tellLast(() ->
-          listener.onEnd(
-              oldest > 0 ? new QuorateException.Compacted(oldest) : QuorateException.of(why)));
-    }
-
-    /// Wraps a call of the listener so that an exception ends the watch. A listener that has thrown
-    /// may have missed a change, so the watch must not continue.
-    private Runnable endingOnFailure(Runnable call) {
-      return () -> {
-        try {
-          call.run();
-        } catch (RuntimeException | Error e) {
-          close();
-          CallbackThreads.report(e);
-          listener.onEnd(
-              new QuorateException.Refused(
-                  Status.CANCELLED
-                      .withDescription("the listener of the watch threw " + e)
-                      .withCause(e)));
-        }
-      };
+      subscription.tellEnd(why, oldest);
     }
   }
 }

@@ -15,6 +15,7 @@ import io.quorate.api.ResponseOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.api.WatchCreateRequest;
+import io.quorate.client.core.recipes.Keys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ final class Wire {
 
   static ByteSequence bytes(ByteString bytes) {
     return ByteSequence.of(bytes.toByteArray());
+  }
+
+  static Keys keys(KeyRange range) {
+    return new Keys(bytes(range.key()), bytes(range.end()));
   }
 
   static RangeRequest request(Query query) {

@@ -10,20 +10,26 @@ import io.quorate.cli.demo.Bank;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
+import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.SoftwareTransaction;
 import io.quorate.client.TransactionStatus;
 import io.quorate.system.Cluster;
 import io.quorate.system.SharedCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,6 +108,126 @@ class TransactionIT {
     alone.put("range-result", "2");
     assertThat(alone.commit()).as("a transaction in one group").isTrue();
     assertThat(get("default", "range-result")).isEqualTo("2");
+  }
+
+  @Test
+  void limitedReadConflictsOnlyUpToItsLastKey() {
+    var stock = quorate.inGroup("stock");
+    List.of("2", "4", "6", "8").forEach(each -> stock.put("queue/" + each, each));
+    var firstTwo = Query.of(KeyRange.prefix("queue/")).limit(2);
+    var lastTwo = firstTwo.sorted(Query.Sort.KEY, true);
+    record Case(Query query, String changed, boolean commits) {}
+    for (var each :
+        List.of(
+            new Case(firstTwo, "queue/5", true),
+            new Case(firstTwo, "queue/4", false),
+            new Case(lastTwo, "queue/5", true),
+            new Case(lastTwo, "queue/6", false),
+            new Case(lastTwo.limit(9), "queue/1", false))) {
+      var transaction = stock.begin();
+      transaction.get(each.query);
+      transaction.put("queue-result", "1");
+      stock.put(each.changed, "changed");
+      assertThat(transaction.commit()).as("%s", each).isEqualTo(each.commits);
+      assertThat(transaction.conflict().map(place -> place.group() + " " + place.key()))
+          .isEqualTo(each.commits ? Optional.empty() : Optional.of("stock " + each.changed));
+    }
+  }
+
+  @Test
+  void readsSeeOwnAdditionsAndDeletedRanges() {
+    var orders = quorate.inGroup("orders");
+    IntStream.range(10, 40).forEach(i -> orders.put("own/" + i, "5"));
+    var all = Query.of(KeyRange.prefix("own/"));
+    var transaction = orders.begin();
+    transaction.put("own/11", "lost");
+    transaction.delete(KeyRange.between(ByteSequence.of("own/1"), ByteSequence.of("own/38")));
+    transaction.add("own/20", 2);
+    transaction.add("own/38", 1);
+    transaction.add("own/38", 1);
+    transaction.in("stock").add("own", -4);
+    var expected = List.of("own/20=2", "own/38=7", "own/39=5");
+    assertThat(pairs(transaction.get(all.limit(2)))).isEqualTo(expected.subList(0, 2));
+    assertThat(pairs(transaction.get(all.limit(3).sorted(Query.Sort.KEY, true))))
+        .isEqualTo(expected.reversed());
+    var three =
+        transaction.getAll(
+            transaction.key("own/10"),
+            transaction.in("stock").key("own"),
+            transaction.key("own/39"));
+    assertThat(three.stream().map(found -> pairs(found.stream().toList())))
+        .containsExactly(List.of(), List.of("own=-4"), List.of("own/39=5"));
+    assertThat(transaction.commit()).isTrue();
+
+    assertThat(pairs(orders.get(all).keyValues())).isEqualTo(expected);
+    assertThat(transaction.revisions())
+        .isEqualTo(
+            Map.of(
+                "orders", orders.get("own/20").orElseThrow().modRevision(),
+                "stock", quorate.inGroup("stock").get("own").orElseThrow().modRevision()));
+  }
+
+  private static List<String> pairs(List<KeyValue> found) {
+    return found.stream().map(each -> each.key() + "=" + each.value()).toList();
+  }
+
+  @Test
+  void counterAddsWithOneCallAndKeepsItsChecks() throws Exception {
+    var counter = quorate.inGroup("stock").counter("hot");
+    counter.incrementAndGet();
+    long calls = quorate.statistics().writes().count();
+    var sums = new ConcurrentSkipListSet<Long>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      IntStream.range(0, 200)
+          .forEach(_ -> threads.execute(() -> sums.add(counter.incrementAndGet())));
+    }
+    assertThat(sums).hasSize(200).endsWith(201L);
+    assertThat(quorate.statistics().writes().count() - calls).isLessThan(220);
+    assertThatThrownBy(() -> counter.addAndGet(Long.MAX_VALUE))
+        .isInstanceOf(ArithmeticException.class);
+    quorate.inGroup("stock").put("hot", "many");
+    assertThatThrownBy(counter::incrementAndGet).hasMessage("key \"hot\" holds no number: many");
+  }
+
+  @Test
+  void abortedFunctionRunsAgainIfItsReadsWereOutdated() {
+    var seen = new ArrayList<Boolean>();
+    boolean result =
+        quorate.atomically(transaction -> {
+          seen.add(transaction.in("stock").get("outdated").isPresent());
+          quorate.inGroup("stock").put("outdated", "1");
+          transaction.abort();
+          return seen.getLast();
+        });
+    assertThat(result).isTrue();
+    assertThat(seen).containsExactly(false, true);
+  }
+
+  @Test
+  void timeoutCoversAllAttemptsAndItsErrorNamesTheKey() {
+    ThrowingCallable conflicting =
+        () ->
+            quorate
+                .within(Duration.ofSeconds(8))
+                .atomically(transaction -> {
+                  transaction.in("orders").get("calm");
+                  transaction.in("stock").get("named");
+                  quorate.inGroup("stock").put("named", "1");
+                  transaction.in("orders").put("calm", "1");
+                  return true;
+                });
+    assertThatThrownBy(conflicting).hasMessageContaining("last \"named\" in group stock");
+    ThrowingCallable slow =
+        () ->
+            quorate
+                .within(Duration.ofSeconds(1))
+                .atomically(transaction -> {
+                  sleep(1_100);
+                  transaction.put("too-late", "1");
+                  return true;
+                });
+    assertThatThrownBy(slow).isInstanceOf(QuorateException.Refused.class);
+    assertThat(quorate.get("too-late")).isEmpty();
   }
 
   /// A slow transaction must reserve its keys, because it would otherwise never find a moment

@@ -110,6 +110,7 @@ class HostileClientIT {
           Members/Retire Dev/List Dev/Stop Dev/Start Backups/Save Transactions/Commit
           Transactions/Reserve Transactions/List Transactions/Resolve Queues/Enter Queues/Await
           EtcdMove/Tenant Groups/Top Users/LogOut Users/Permissions Health/Check Health/Watch
+          Transactions/ReadVersion
           """
               .strip()
               .split("\\s+"));

@@ -86,6 +86,7 @@ class RoutesDeniedIT {
           "Sessions/Open",
           "Sessions/Settle",
           "Sessions/Acknowledge",
+          "Transactions/ReadVersion",
           "Transactions/Reserve");
 
   @TempDir Path folder;

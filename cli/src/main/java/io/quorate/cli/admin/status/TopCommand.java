@@ -22,10 +22,10 @@ import picocli.CommandLine.Option;
     description = {
       "Shows which groups, users, addresses and key prefixes cause the load.",
       "The figures are per second, summed over all nodes. REFUSED counts the calls that a rate"
-          + " limit or an overload has turned away, and MEMORY is what the nodes hold for these"
-          + " clients. On a terminal, the tables are renewed until you press Ctrl-C. Elsewhere, and"
-          + " with -o json, the command prints one sample. A tenant's administrator sees only its"
-          + " own group."
+          + " limit or an overload has turned away, CONFLICTS the aborted transactions, and MEMORY"
+          + " is what the nodes hold for these clients. On a terminal, the tables are renewed until"
+          + " you press Ctrl-C. Elsewhere, and with -o json, the command prints one sample. A"
+          + " tenant's administrator sees only its own group."
     },
     exitCodeList = {"0:shown", "1:failed", "2:wrong usage"})
 public final class TopCommand extends ClusterCommand {
@@ -87,12 +87,14 @@ public final class TopCommand extends ClusterCommand {
     if (rows.isEmpty() && !kind.isEmpty()) {
       return;
     }
-    var table = new Table("CALLS/S", "REFUSED/S", "IN/S", "OUT/S", "MEMORY", "GROUP", kind);
+    var table =
+        new Table("CALLS/S", "REFUSED/S", "CONFLICTS/S", "IN/S", "OUT/S", "MEMORY", "GROUP", kind);
     for (var row : first(rows, 5)) {
       var name = Text.cell(row.name());
       table.row(
           row.calls(),
           row.refusals(),
+          kind.isEmpty() || kind.equals("PREFIX") ? row.conflicts() : "",
           Table.bytes(row.requestBytes()),
           Table.bytes(row.responseBytes()),
           kind.equals("PREFIX") ? "" : Table.bytes(row.heldBytes()),
@@ -128,6 +130,7 @@ public final class TopCommand extends ClusterCommand {
           }
           object.addProperty("calls", row.calls());
           object.addProperty("refusals", row.refusals());
+          object.addProperty("conflicts", row.conflicts());
           object.addProperty("requestBytes", row.requestBytes());
           object.addProperty("responseBytes", row.responseBytes());
           object.addProperty("heldBytes", row.heldBytes());

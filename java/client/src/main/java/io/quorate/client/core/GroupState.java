@@ -44,6 +44,7 @@ public final class GroupState {
   private final AdminSessions clusterSessions = new AdminSessions("");
 
   private final Cancellations cancellations = new Cancellations();
+  private final CommitTurns commits = new CommitTurns();
 
   /// The leases of locks and registrations, by their TTL in seconds.
   private final Map<Long, SharedResource<TrustedLease>> leases = new TreeMap<>();
@@ -75,6 +76,11 @@ public final class GroupState {
   /// reads from which the client has learnt the usual answer time.
   long applyDelay() {
     return applyDelay;
+  }
+
+  /// The queue of the commits that this group coordinates.
+  public CommitTurns commits() {
+    return commits;
   }
 
   Route route() {

@@ -19,6 +19,7 @@ import io.quorate.api.mvcc.Event;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.api.quorate.AwaitRequest;
 import io.quorate.api.quorate.CommitRequest;
+import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.EnterRequest;
 import io.quorate.api.quorate.QueueRange;
 import io.quorate.api.quorate.ReserveRequest;
@@ -202,6 +203,13 @@ public final class Namespace {
       return watch(watch);
     } else if (response instanceof LeaseTimeToLiveResponse lease) {
       return lease(lease);
+    } else if (response instanceof CommitResponse commit && commit.hasConflict()) {
+      var key = commit.getConflict().getKey();
+      return commit.toBuilder()
+          .setConflict(
+              commit.getConflict().toBuilder()
+                  .setKey(key.startsWith(prefix) ? key.substring(prefix.size()) : ByteString.EMPTY))
+          .build();
     }
     return response;
   }

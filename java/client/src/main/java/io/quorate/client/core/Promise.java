@@ -47,6 +47,22 @@ public final class Promise<T> {
     return promises.isEmpty() ? done() : all;
   }
 
+  /// Returns a promise of all results, in order. If any of the promises fails, it fails too, but
+  /// only when all have ended.
+  public static <T> Promise<List<T>> all(List<Promise<T>> promises) {
+    return allEnded(promises)
+        .then(done -> {
+          var results = new ArrayList<T>();
+          for (var each : promises) {
+            if (each.error != null) {
+              return failed(each.error);
+            }
+            results.add(Objects.requireNonNull(each.value));
+          }
+          return of(results);
+        });
+  }
+
   public boolean hasEnded() {
     return value != null || error != null;
   }

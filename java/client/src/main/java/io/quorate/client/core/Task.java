@@ -164,8 +164,13 @@ public final class Task {
   /// Makes a linearizable read of what an administrator can change. It waits until the client has
   /// cancelled the changes that have failed.
   public <Q, A> Promise<A> readSettled(MethodDescriptor<Q, A> method, Q request) {
-    return call(Call.Kind.READ, method, request)
-        .afterCancellationsIn(List.of(View.DEFAULT_GROUP, view.group()))
+    return readAfterCancellations(List.of(View.DEFAULT_GROUP, view.group()), method, request)
         .start();
+  }
+
+  /// Returns a read that waits until the client has cancelled its failed writes in these groups.
+  public <Q, A> Call<Q, A> readAfterCancellations(
+      List<String> groups, MethodDescriptor<Q, A> method, Q request) {
+    return call(Call.Kind.READ, method, request).afterCancellationsIn(groups);
   }
 }

@@ -1,10 +1,8 @@
 package io.quorate.simulation.workloads.transactions;
 
 import com.google.protobuf.ByteString;
-import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.api.RangeResponse;
-import io.quorate.api.RequestOp;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
@@ -63,7 +61,16 @@ final class TransactionAttempt {
   }
 
   Promise<RangeResponse> read(String group, Keys keys) {
-    return client.call(view.inGroup(group), task -> buffer.read(task, keys));
+    return read(group, keys, 0, false);
+  }
+
+  Promise<RangeResponse> read(String group, Keys keys, int limit, boolean isDescending) {
+    return client
+        .call(view.inGroup(group), task -> buffer.read(task, keys, limit, isDescending))
+        .map(read -> {
+          var found = read.keyValues();
+          return RangeResponse.newBuilder().addAllKvs(found).setCount(found.size()).build();
+        });
   }
 
   void put(String group, String key, String value) {
@@ -71,13 +78,15 @@ final class TransactionAttempt {
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFromUtf8(value));
-    buffer.write(group, put.getKey(), RequestOp.newBuilder().setRequestPut(put).build());
+    buffer.put(group, put.build());
   }
 
-  void delete(String group, String key) {
-    var delete = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
-    buffer.write(
-        group, delete.getKey(), RequestOp.newBuilder().setRequestDeleteRange(delete).build());
+  void add(String group, String key, long amount) {
+    buffer.add(group, ByteString.copyFromUtf8(key), amount);
+  }
+
+  void delete(String group, Keys keys) {
+    buffer.delete(group, keys);
   }
 
   /// Registers a check that runs only if this attempt commits.

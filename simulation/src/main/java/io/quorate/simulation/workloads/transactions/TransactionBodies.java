@@ -1,6 +1,7 @@
 package io.quorate.simulation.workloads.transactions;
 
 import static io.quorate.simulation.checks.ViolationException.check;
+import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.RangeResponse;
@@ -10,6 +11,7 @@ import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.simulation.workloads.transactions.TransactionAttempt.Body;
 import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -25,12 +27,20 @@ import java.util.function.Consumer;
 /// | keys of each group | transactions |
 /// | --- | --- |
 /// | `l0` to `l3` | read lists and append to them |
-/// | `b0`, `b1` | move money between accounts, and delete empty ones. The sum is always 0 |
+/// | `b0`, `b1` | move money between accounts, and delete empty ones, or add to them without a read. The sum is always 0 |
 /// | `job` | delete it in one group and put it in another. It is always in exactly one |
 /// | `n1`, `n2`, … | are put once, in two groups, without being read |
+/// | `q1`, `q2`, … | put an item, take the first or the last with a limited read, or delete the range |
+/// | `c` | counts the items of the next group by additions. It always equals their number |
 final class TransactionBodies {
   static final String JOB = "job";
   static final Keys LISTS = range("l", "m");
+
+  private static final Keys ITEMS = range("q", "r");
+  private static final String COUNT = "c";
+
+  /// A range with all keys of these transactions.
+  static final Keys ALL = range("b", "r");
 
   private static final int MAX_LISTS = 4;
   private static final int ACCOUNTS = 2;
@@ -68,7 +78,7 @@ final class TransactionBodies {
   ///
   /// @param onPut takes the group and the key of a committed put that is never overwritten
   Body next(BiConsumer<String, String> onPut) {
-    return switch (draw.below(15)) {
+    return switch (draw.below(21)) {
       case 0 -> transfer();
       case 1 -> audit();
       case 2 -> moveJob();
@@ -77,6 +87,10 @@ final class TransactionBodies {
       // These transactions use only the group `default`, so the client commits most of them with
       // etcd's API.
       case 6, 7, 8 -> useList(View.DEFAULT_GROUP);
+      case 9 -> transferByAdditions();
+      case 10, 11 -> putItem();
+      case 12, 13 -> takeItems();
+      case 14 -> deleteItems();
       default -> useLists(someGroups(1 + draw.below(groups.size())));
     };
   }
@@ -121,13 +135,64 @@ final class TransactionBodies {
               found.forEach((group, account) -> {
                 int balance = money(account) + (group.equals(two.getFirst()) ? -1 : 1);
                 if (balance == 0) {
-                  attempt.delete(group, key);
+                  attempt.delete(group, single(key));
                 } else {
                   attempt.put(group, key, String.valueOf(balance));
                 }
               });
               return Done.DONE;
             });
+  }
+
+  /// Moves money between any two accounts, which may be in the same group.
+  private Body transferByAdditions() {
+    var from = draw.pick(groups);
+    var to = draw.pick(groups);
+    int account = draw.below(ACCOUNTS);
+    return attempt -> {
+      attempt.add(from, "b" + account, -2);
+      attempt.add(to, "b" + (account + 1) % ACCOUNTS, 2);
+      return Promise.done();
+    };
+  }
+
+  private static String counterOf(String group) {
+    var all = SimulatedCluster.GROUPS;
+    return all.get(Math.floorMod(all.indexOf(group) - 1, all.size()));
+  }
+
+  private Body putItem() {
+    var group = draw.pick(groups);
+    return attempt -> {
+      attempt.put(group, "q" + attempt.entry().number(), "");
+      attempt.add(counterOf(group), COUNT, 1);
+      return Promise.done();
+    };
+  }
+
+  private Body takeItems() {
+    var group = draw.pick(groups);
+    int limit = 1 + draw.below(2);
+    boolean isDescending = draw.chance(0.5);
+    return attempt ->
+        attempt
+            .read(group, ITEMS, limit, isDescending)
+            .map(found -> {
+              for (var key : values(found).keySet()) {
+                attempt.delete(group, single(key));
+                attempt.add(counterOf(group), COUNT, -1);
+              }
+              return Done.DONE;
+            });
+  }
+
+  private Body deleteItems() {
+    var group = draw.pick(groups);
+    return attempt -> {
+      attempt.delete(group, ITEMS);
+      attempt.put(counterOf(group), COUNT, "0");
+      return Promise.done();
+    };
   }
 
   private Body audit() {
@@ -155,7 +220,7 @@ final class TransactionBodies {
                   if (job.getCount() == 0) {
                     attempt.put(group, JOB, "");
                   } else {
-                    attempt.delete(group, JOB);
+                    attempt.delete(group, single(JOB));
                   }
                 });
               }
@@ -224,6 +289,18 @@ final class TransactionBodies {
   static void checkMoment(Map<String, RangeResponse> content, String where) {
     checkMoney(content, where);
     checkJob(content, where);
+    for (var group : SimulatedCluster.GROUPS) {
+      int items = values(requireNonNull(content.get(group))).subMap("q", "r").size();
+      var count = values(requireNonNull(content.get(counterOf(group)))).getOrDefault(COUNT, "0");
+      check(
+          items == Integer.parseInt(count),
+          "T6",
+          "in %s, group %s has %s items, counted as %s",
+          where,
+          group,
+          items,
+          count);
+    }
     var pairs = new TreeMap<String, Integer>();
     for (var found : content.values()) {
       for (var kv : found.getKvsList()) {

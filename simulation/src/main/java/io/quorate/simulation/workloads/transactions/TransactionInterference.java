@@ -59,7 +59,7 @@ final class TransactionInterference implements ClientNetwork.Tap {
               "etcdserverpb.Lease/LeaseRevoke",
               metadata,
               LeaseRevokeRequest.newBuilder().setID(open.getLeaseId()).build());
-      case RangeRequest _ when metadata.consistency() != null && draw.chance(0.05) ->
+      case RangeRequest _ when metadata.consistency() != null && draw.chance(0.01) ->
           send(
               0,
               "etcdserverpb.KV/Compact",

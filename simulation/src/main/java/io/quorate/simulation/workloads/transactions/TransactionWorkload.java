@@ -12,6 +12,7 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.BufferedTransaction;
+import io.quorate.client.core.recipes.GroupVersion;
 import io.quorate.client.core.recipes.TransactionRetries;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.history.TransactionHistory;
@@ -30,8 +31,8 @@ import java.util.List;
 import java.util.Map;
 
 /// A workload of programs that run the transactions of [TransactionBodies] on the real core of the
-/// Java client, while their connections fail. The programs also read outside transactions, and an
-/// operator saves backups.
+/// Java client, while their connections fail. The programs also read outside transactions and at
+/// read versions, a [FeedReader] follows all changes, and an operator saves backups.
 public final class TransactionWorkload implements Workload {
   /// The time without faults after which no transaction may have left a lock or a decision record
   /// behind.
@@ -74,6 +75,14 @@ public final class TransactionWorkload implements Workload {
     for (int i = 0; i < running; i++) {
       new Program().next();
     }
+    running++;
+    new FeedReader(
+            world,
+            SimulatedClient.of(world, caller, draw.split()),
+            draw.split(),
+            end,
+            () -> running--)
+        .begin();
     world
         .timeline()
         .repeat(now() + draw.below(4 * SECOND), end, () -> draw.below(8 * SECOND), this::backUp);
@@ -161,12 +170,14 @@ public final class TransactionWorkload implements Workload {
         // miss a transaction that the first read has shown.
         var two = bodies.someGroups(2);
         readLists(two.getFirst()).then(done -> readLists(two.getLast())).whenEnded(this::next);
+      } else if (draw.chance(0.06)) {
+        readAtVersion().whenEnded(this::next);
       } else {
-        attempt(
-            someView(),
-            bodies.next(this::readOwnWrite),
-            new TransactionRetries(client.nanos()),
-            new BufferedTransaction());
+        var view = someView();
+        var retries = new TransactionRetries(view, client.nanos());
+        // A program with `begin()` makes its first attempt with a new buffer.
+        var first = draw.chance(0.2) ? new BufferedTransaction() : retries.first();
+        attempt(view, bodies.next(this::readOwnWrite), retries, first);
       }
     }
 
@@ -214,6 +225,28 @@ public final class TransactionWorkload implements Workload {
       client
           .call(view, task -> retries.afterConflict(task, failed))
           .handle(buffer -> attempt(view, body, retries, buffer), why -> next());
+    }
+
+    /// Reads some groups at a read version. It must fit into the history like a transaction that
+    /// has ended with the answer, although the reads come later.
+    private Promise<Done> readAtVersion() {
+      var groups = bodies.someGroups(1 + draw.below(SimulatedCluster.GROUPS.size()));
+      var entry = history.begin(now());
+      return client
+          .call(atAnyNode(groups.getFirst()), task -> GroupVersion.request(task, groups))
+          .then(version -> {
+            long answeredAt = now();
+            return FeedReader.contentAt(client, version)
+                .map(content -> {
+                  world.coverage().record("read version");
+                  if (groups.size() == SimulatedCluster.GROUPS.size()) {
+                    TransactionBodies.checkMoment(content, "a read version");
+                  }
+                  bodies.listsIn(content).forEach(entry::onRead);
+                  entry.onCommitted(answeredAt);
+                  return Done.DONE;
+                });
+          });
     }
 
     private Promise<Done> readLists(String group) {

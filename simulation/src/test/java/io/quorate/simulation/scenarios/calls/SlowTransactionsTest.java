@@ -30,6 +30,16 @@ class SlowTransactionsTest extends TransactionScenario {
   }
 
   @Test
+  void commitNamesItsSlowGroup() {
+    scenario.lead(world.host(0), PAXOS);
+    scenario.lead(world.host(1), ZAB);
+    world.network().slow(world.host(0).id(), world.host(1).id(), 300 * MILLISECOND);
+    lines.clear();
+    done(commit(0, writing("a", "x", "1"), writing("b", "y", "1")));
+    assertThat(takeOnly(lines)).contains("waiting longest for group b");
+  }
+
+  @Test
   void commitNamesItsGroupsAndKeys() {
     lines.clear();
     delayMessages(100 * MILLISECOND);

@@ -8,6 +8,7 @@ import io.quorate.api.CompactionRequest;
 import io.quorate.api.CompactionResponse;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
+import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
@@ -308,11 +309,8 @@ class TransactionTest extends TransactionScenario {
     var method = "quorate.v1.Transactions/Commit";
     assertThat(errorOf(call(0, method, Rpc.Metadata.NONE, request, CommitResponse.parser())))
         .startsWith("3 quorate: a transaction that writes needs the metadata quorate-session");
-    var all =
-        RequestOp.newBuilder()
-            .setRequestDeleteRange(
-                DeleteRangeRequest.newBuilder().setKey(key("a")).setRangeEnd(key("z")));
-    assertThat(errorOf(commit(0, GroupPart.newBuilder().setGroup("a").addWrites(all))))
-        .startsWith("3 quorate: a transaction across groups can only put and delete single keys");
+    var read = RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key("a")));
+    assertThat(errorOf(commit(0, GroupPart.newBuilder().setGroup("a").addWrites(read))))
+        .startsWith("3 quorate: a transaction can only put, add and delete");
   }
 }

@@ -1,35 +1,33 @@
 package io.quorate.client.core.recipes;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.quorate.api.Compare;
 import io.quorate.api.KVGrpc;
-import io.quorate.api.RangeResponse;
-import io.quorate.api.RequestOp;
+import io.quorate.api.PutRequest;
 import io.quorate.api.TxnRequest;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.mvcc.KeyValue;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
-import io.quorate.api.quorate.GroupPart;
+import io.quorate.api.quorate.ConflictPlace;
 import io.quorate.api.quorate.ReserveRequest;
-import io.quorate.api.quorate.ReservedPart;
-import io.quorate.api.quorate.ReservedRange;
 import io.quorate.api.quorate.ResolveTransactionRequest;
-import io.quorate.api.quorate.SeenRange;
 import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.ClientCore;
 import io.quorate.client.core.Done;
-import io.quorate.client.core.History;
 import io.quorate.client.core.KeyValueCalls;
 import io.quorate.client.core.NumberedWrite;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.Task;
 import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -41,44 +39,39 @@ public final class BufferedTransaction {
   /// have at most 128 operations.
   private static final int MAX_COMPARISONS = 100;
 
-  /// What the transaction has read and will write in a group.
-  private static final class Part {
-    final Map<Keys, RangeResponse> reads = new LinkedHashMap<>();
-    final Map<ByteString, RequestOp> writes = new LinkedHashMap<>();
+  /// How an attempt reads.
+  ///
+  /// @param level the level of the first read in each group; null for the level of the task
+  /// @param version the read version for some of the groups, by their names
+  /// @param deadline the time at which all calls of the attempt end
+  /// @param mayRepeatAtVersion whether reads that are too many to confirm count as a conflict,
+  ///   because the next attempt reads at a read version
+  record Plan(
+      @Nullable ReadLevel level,
+      Map<String, GroupVersion> version,
+      long deadline,
+      boolean mayRepeatAtVersion) {}
 
-    /// The revision of the first read in this group, at which all later reads are made too; 0
-    /// before the first read.
-    long revision;
+  /// The result of a read, before the transaction's own writes are applied to it.
+  public static final class Read {
+    private final BufferedPart part;
+    private final BufferedPart.Page page;
+    private final long limit;
+    private final boolean isDescending;
 
-    /// The number of the group from which the reads came; 0 for the group `default`.
-    int number;
-
-    /// The group's `History` at the first read. If the group's data have been replaced since then,
-    /// the commit reports a conflict.
-    @Nullable History history;
-
-    GroupPart encode(String group) {
-      var part =
-          GroupPart.newBuilder().setGroup(group).setNumber(number).addAllWrites(writes.values());
-      reads.forEach((keys, found) ->
-          part.addReads(
-              SeenRange.newBuilder()
-                  .setKey(keys.key())
-                  .setRangeEnd(keys.end())
-                  .setCount(found.getCount())
-                  .setRevision(revision)));
-      return part.build();
+    private Read(BufferedPart part, BufferedPart.Page page, long limit, boolean isDescending) {
+      this.part = part;
+      this.page = page;
+      this.limit = limit;
+      this.isDescending = isDescending;
     }
 
-    /// Builds the request that reserves all keys that the transaction has read or would have
-    /// written in this group, so that no other client changes them during its next attempt.
-    ReservedPart reservation(String group) {
-      var all = new LinkedHashSet<>(reads.keySet());
-      writes.keySet().forEach(key -> all.add(Keys.single(key)));
-      var part = ReservedPart.newBuilder().setGroup(group);
-      all.forEach(keys ->
-          part.addRanges(ReservedRange.newBuilder().setKey(keys.key()).setRangeEnd(keys.end())));
-      return part.build();
+    /// The keys as the transaction sees them. It runs on the program's thread, because it throws if
+    /// the transaction has added to a key that holds no number, or beyond the range of `long`.
+    public List<KeyValue> keyValues() {
+      var found = part.writes.applyTo(page.covered(), page.stored());
+      return (isDescending ? found.descendingMap() : found)
+          .values().stream().limit(limit > 0 ? limit : Long.MAX_VALUE).toList();
     }
   }
 
@@ -87,60 +80,102 @@ public final class BufferedTransaction {
   /// @param number the session's sequence number, which the commit will use
   private record Reservation(NumberedWrite number, List<String> groups) {}
 
-  /// The transaction's reads and writes in each group, by the name of the group. The first group
-  /// decides the transaction.
-  private final NavigableMap<String, Part> parts = new TreeMap<>();
-
+  private final Plan plan;
+  private final Map<String, BufferedPart> allParts = new TreeMap<>();
+  private final Map<String, Long> revisions = new TreeMap<>();
+  private boolean hasWeakRead;
   private @Nullable Reservation reservation;
+  private CommitResponse answer = CommitResponse.getDefaultInstance();
 
-  private Part part(String group) {
-    return parts.computeIfAbsent(group, name -> new Part());
+  /// Begins a transaction that its program commits itself.
+  public BufferedTransaction() {
+    this(new Plan(null, Collections.emptyMap(), Long.MAX_VALUE, false));
   }
 
-  /// Reads keys in the task's group. The result lacks the transaction's own [#writes].
-  public Promise<RangeResponse> read(Task task, Keys keys) {
-    var group = task.view().group();
-    var earlier = parts.get(group);
-    var known = earlier == null ? null : earlier.reads.get(keys);
-    if (known != null) {
-      return Promise.of(known);
-    }
-    return KeyValueCalls.range(
-            task, keys.range().setRevision(earlier == null ? 0 : earlier.revision).build())
-        .map(found -> {
-          var part = part(group);
-          if (part.revision == 0) {
-            part.revision = found.getHeader().getRevision();
-            part.number = found.getHeader().getGroup();
-            part.history = task.group().history();
-          }
-          part.reads.put(keys, found);
-          return found;
-        });
+  BufferedTransaction(Plan plan) {
+    this.plan = plan;
   }
 
-  /// Buffers a write until the commit.
+  private BufferedPart part(String group) {
+    return allParts.computeIfAbsent(group, name -> new BufferedPart(plan.version.get(name)));
+  }
+
+  /// The parts that have reads or writes, by the name of their group. The first group decides the
+  /// transaction.
+  private NavigableMap<String, BufferedPart> parts() {
+    var used = new TreeMap<>(allParts);
+    used.values().removeIf(each -> !each.isUsed());
+    return used;
+  }
+
+  Set<String> groups() {
+    return parts().keySet();
+  }
+
+  public boolean hasReads() {
+    return allParts.values().stream().anyMatch(each -> !each.reads.isEmpty());
+  }
+
+  boolean hasWrites() {
+    return allParts.values().stream().anyMatch(each -> !each.writes.isEmpty());
+  }
+
+  private Task limited(Task task) {
+    return task.until(Math.min(task.deadline(), plan.deadline));
+  }
+
+  /// Reads keys in the task's group. Several reads may run at a time.
   ///
-  /// @param write a put or a delete of the key
-  public void write(String group, ByteString key, RequestOp write) {
-    part(group).writes.put(key, write);
+  /// @param limit the number of keys after which the read stops; 0 for no limit
+  public Promise<Read> read(Task task, Keys keys, long limit, boolean isDescending) {
+    // Without the service for transactions, nobody could confirm a stale read.
+    boolean followsPlan =
+        plan.level != null && task.core().mayHave(ClientCore.Service.TRANSACTIONS);
+    var level = followsPlan ? plan.level : task.view().level();
+    hasWeakRead |= level != null && !level.name().equals(ReadLevel.LINEARIZABLE.name());
+    var part = part(task.view().group());
+    return part.read(limited(task).with(task.view().reading(level)), keys, limit, isDescending)
+        .map(page -> new Read(part, page, limit, isDescending));
   }
 
-  /// The last write of each key in a group.
-  public Map<ByteString, RequestOp> writes(String group) {
-    var part = parts.get(group);
-    return part == null ? Collections.emptyMap() : Collections.unmodifiableMap(part.writes);
+  public void put(String group, PutRequest put) {
+    part(group).writes.put(put);
+  }
+
+  public void delete(String group, Keys keys) {
+    part(group).writes.delete(keys);
+  }
+
+  /// Adds to the number under a key, without reading it.
+  public void add(String group, ByteString key, long amount) {
+    part(group).writes.add(key, amount);
+  }
+
+  /// The revision of the commit in each group that has writes; empty unless it has committed.
+  public Map<String, Long> revisions() {
+    return Collections.unmodifiableMap(revisions);
+  }
+
+  /// The results of the additions of a committed transaction in one group.
+  public List<Long> sums() {
+    return answer.getSumsList();
+  }
+
+  /// Where the commit has met a conflict; empty if it has met none, or if the place is unknown.
+  public Optional<ConflictPlace> conflict() {
+    return answer.hasConflict() ? Optional.of(answer.getConflict()) : Optional.empty();
   }
 
   /// Reserves the keys of an earlier attempt, so that no other client changes them meanwhile. If
   /// that fails, the transaction runs without a reservation.
   Promise<Done> reserve(Task task, BufferedTransaction earlier) {
-    if (earlier.parts.isEmpty() || !task.core().mayHave(ClientCore.Service.TRANSACTIONS)) {
+    var wanted = earlier.parts();
+    if (wanted.isEmpty() || !task.core().mayHave(ClientCore.Service.TRANSACTIONS)) {
       return Promise.done();
     }
     var request = ReserveRequest.newBuilder();
-    earlier.parts.forEach((group, part) -> request.addParts(part.reservation(group)));
-    var deciding = task.inGroup(earlier.parts.firstKey());
+    wanted.forEach((group, part) -> request.addParts(part.reservation(group)));
+    var deciding = limited(task).inGroup(wanted.firstKey());
     return NumberedWrite.begin(deciding)
         .then(numbered -> {
           if (numbered.isEmpty()) {
@@ -150,8 +185,7 @@ public final class BufferedTransaction {
           var reserved =
               number.call(deciding, TransactionsGrpc.getReserveMethod(), request.build()).start();
           reserved.handle(
-              response ->
-                  reservation = new Reservation(number, List.copyOf(earlier.parts.keySet())),
+              response -> reservation = new Reservation(number, List.copyOf(wanted.keySet())),
               why -> number.end()); // the cluster itself releases whatever was reserved
           return reserved.ended();
         });
@@ -170,78 +204,136 @@ public final class BufferedTransaction {
       return Promise.done();
     }
     var request = ResolveTransactionRequest.newBuilder().setId(held.number.transactionId()).build();
-    var released = task.read(TransactionsGrpc.getResolveMethod(), request).ended();
+    var released = limited(task).read(TransactionsGrpc.getResolveMethod(), request).ended();
     released.whenEnded(held.number::end);
     return released;
   }
 
-  /// Drops the writes, and returns whether the reads are consistent with each other.
+  /// Ends the transaction without its writes, and returns whether its reads have seen one moment
+  /// since its beginning.
   public Promise<Boolean> confirmReads(Task task) {
-    parts.values().forEach(each -> each.writes.clear());
-    parts.values().removeIf(each -> each.reads.isEmpty());
-    return release(task).then(done -> commit(task));
+    return release(task)
+        .then(done -> isOutdated(task) ? Promise.of(false) : confirm(limited(task)));
+  }
+
+  private boolean isOutdated(Task task) {
+    return allParts.entrySet().stream()
+        .anyMatch(each -> each.getValue().isOutdated(task.core().group(each.getKey())));
+  }
+
+  private Promise<Boolean> confirm(Task task) {
+    var read = parts();
+    read.values().removeIf(each -> each.reads.isEmpty());
+    var core = task.core();
+    if (plan.version.keySet().containsAll(read.keySet())) {
+      return Promise.of(true);
+    }
+    // All reads of one group saw one revision, but two cases still need a check by the cluster. A
+    // transaction across groups may have been about to change the keys of the later reads, and a
+    // read
+    // at a weaker level may be stale.
+    boolean isInOneGroup = read.size() == 1;
+    boolean isOneRead = read.firstEntry().getValue().reads.size() == 1;
+    if (isInOneGroup
+        && ((isOneRead && !hasWeakRead) || !core.mayHave(ClientCore.Service.TRANSACTIONS))) {
+      return Promise.of(true);
+    }
+    var parts = CommitRequest.newBuilder();
+    read.forEach((group, part) -> parts.addParts(part.encodeReads(group)));
+    var request = parts.build();
+    var call =
+        task.inGroup(read.firstKey())
+            .readAfterCancellations(
+                List.copyOf(read.keySet()), TransactionsGrpc.getCommitMethod(), request);
+    return outcome(task, request, call.start())
+        .recover(why -> {
+          if (isInOneGroup && core.learnsMissing(ClientCore.Service.TRANSACTIONS, why)) {
+            return Promise.of(true);
+          }
+          return plan.mayRepeatAtVersion && isTooLarge(why)
+              ? Promise.of(false)
+              : Promise.failed(why);
+        });
+  }
+
+  private static boolean isTooLarge(CallError why) {
+    return why.reason() == Failure.TOO_MANY_READ_KEYS
+        || why.reason() == Failure.REQUEST_TOO_LARGE
+        || (why.is(Status.Code.RESOURCE_EXHAUSTED) && !why.isTransient());
   }
 
   /// Commits the transaction.
   ///
   /// @return false if it was not committed because of a conflict
-  public Promise<Boolean> commit(Task task) {
-    for (var each : parts.entrySet()) {
-      var history = each.getValue().history;
-      if (history != null && !history.equals(task.core().group(each.getKey()).history())) {
-        return Promise.of(false);
-      }
+  public Promise<Boolean> commit(Task caller) {
+    if (!hasWrites()) {
+      return confirmReads(caller);
+    } else if (isOutdated(caller)) {
+      return Promise.of(false);
     }
+    var parts = parts();
+    var task = limited(caller).inGroup(parts.firstKey());
     if (reservation != null) {
       return commitReserved(task, reservation);
-    } else if (parts.size() > 1) {
-      return commitAcross(task);
     }
-    return parts.isEmpty()
-        ? Promise.of(true)
-        : commitWithin(task.inGroup(parts.firstKey()), parts.firstEntry().getValue());
+    return task.group()
+        .commits()
+        .run(
+            task,
+            () ->
+                parts.size() > 1
+                    ? commitAcross(task)
+                    : commitWithin(task, parts.firstEntry().getValue()));
   }
 
-  /// Commits a transaction within one group. In the group `default`, that is an ordinary
-  /// transaction of etcd's API, unless it has read ranges or many keys.
-  private Promise<Boolean> commitWithin(Task task, Part only) {
+  /// Commits a transaction within one group. It is sent as an ordinary transaction of etcd's API if
+  /// it cannot conflict, if the server is an etcd, or if the view writes without sessions.
+  /// Otherwise it takes Quorate's own call, which explains and counts conflicts.
+  private Promise<Boolean> commitWithin(Task task, BufferedPart only) {
     var core = task.core();
-    if (only.writes.isEmpty()) {
-      // All reads saw one revision, but two cases still need a check by the cluster. A transaction
-      // across groups may have been about to change the keys of the later reads, and a read at a
-      // weaker level may be stale.
-      var level = task.view().level();
-      boolean isLinearizable = level == null || level.name().equals(ReadLevel.LINEARIZABLE.name());
-      return (only.reads.size() <= 1 && isLinearizable)
-              || !core.mayHave(ClientCore.Service.TRANSACTIONS)
-          ? Promise.of(true)
-          : commitAcross(task)
-              .recover(why ->
-                  core.learnsMissing(ClientCore.Service.TRANSACTIONS, why)
-                      ? Promise.of(true)
-                      : Promise.failed(why));
-    } else if (only.number != 0
+    if (only.number() != 0
+        || !only.writes.arePlain()
         || only.reads.size() > MAX_COMPARISONS
-        || only.reads.keySet().stream().anyMatch(keys -> !keys.end().isEmpty())) {
+        || !only.reads.keySet().stream().allMatch(Keys::isSingle)) {
       return commitAcross(task);
+    } else if (only.reads.isEmpty()
+        || !task.view().writesOnce()
+        || !core.mayHave(ClientCore.Service.TRANSACTIONS)) {
+      return compareAndWrite(task, only);
     }
-    var request = TxnRequest.newBuilder().addAllSuccess(only.writes.values());
-    only.reads.forEach((keys, found) ->
+    return commitAcross(task)
+        .recover(why ->
+            why.effect() == CallError.Effect.NONE
+                    && core.learnsMissing(ClientCore.Service.TRANSACTIONS, why)
+                ? compareAndWrite(task, only)
+                : Promise.failed(why));
+  }
+
+  private Promise<Boolean> compareAndWrite(Task task, BufferedPart only) {
+    var request = TxnRequest.newBuilder().addAllSuccess(only.writes.operations());
+    only.reads.forEach((keys, stored) ->
         request.addCompare(
             Compare.newBuilder()
                 .setKey(keys.key())
                 .setTarget(Compare.CompareTarget.MOD)
-                .setModRevision(found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision())));
+                .setModRevision(stored.isEmpty() ? 0 : stored.get(0).getModRevision())));
     return KeyValueCalls.write(
             task, KVGrpc.getTxnMethod(), request.build(), NumberedWrite.Needs.SUMMARY)
-        .then(response -> Promise.of(response.getSucceeded()), BufferedTransaction::unconfirmed);
+        .recover(BufferedTransaction::unconfirmed)
+        .map(response -> {
+          if (response.getSucceeded()) {
+            revisions.put(task.view().group(), response.getHeader().getRevision());
+          }
+          return response.getSucceeded();
+        });
   }
 
   /// Commits a transaction that has reserved keys. The commit also releases them, so it needs a
-  /// part for each group with a reservation.
+  /// part for each group with a reservation. It waits for no turn, because others wait for its
+  /// keys.
   private Promise<Boolean> commitReserved(Task task, Reservation held) {
-    var all = new TreeMap<>(parts);
-    held.groups.forEach(group -> all.putIfAbsent(group, new Part()));
+    var all = parts();
+    held.groups.forEach(group -> all.putIfAbsent(group, new BufferedPart(null)));
     if (!all.firstKey().equals(held.groups.get(0))) {
       // The reservation was made with a different group as the transaction's coordinator, so the
       // keys must be reserved again.
@@ -260,47 +352,44 @@ public final class BufferedTransaction {
           held.number.end();
           // The commit is tried again without the reservation of its keys. The reservation may have
           // expired while a slow function ran, although the function's reads are still up to date.
-          return isCommitted || parts.isEmpty() ? Promise.of(isCommitted) : commitAcross(task);
+          return isCommitted ? Promise.of(true) : commit(task);
         });
   }
 
   private Promise<Boolean> commitAcross(Task task) {
-    var request = request(parts);
-    var deciding = task.inGroup(parts.firstKey());
+    var request = request(parts());
     var method = TransactionsGrpc.getCommitMethod();
-    boolean isReadOnly = parts.values().stream().allMatch(each -> each.writes.isEmpty());
     return outcome(
-        task,
-        request,
-        isReadOnly
-            ? deciding.read(method, request)
-            : NumberedWrite.once(deciding, method, request, NumberedWrite.Needs.SUMMARY));
+        task, request, NumberedWrite.once(task, method, request, NumberedWrite.Needs.SUMMARY));
   }
 
-  private static CommitRequest request(Map<String, Part> used) {
+  private static CommitRequest request(Map<String, BufferedPart> used) {
     var request = CommitRequest.newBuilder();
-    used.forEach((group, part) -> request.addParts(part.encode(group)));
+    used.forEach((group, part) ->
+        request.addParts(part.encodeReads(group).addAllWrites(part.writes.operations())));
     return request.build();
   }
 
-  private static Promise<Boolean> outcome(
-      Task task, CommitRequest request, Promise<CommitResponse> answer) {
-    return answer.then(
-        response -> {
+  private Promise<Boolean> outcome(
+      Task task, CommitRequest request, Promise<CommitResponse> result) {
+    return result
+        .recover(BufferedTransaction::unconfirmed)
+        .map(response -> {
+          answer = response;
           for (int i = 0; i < response.getRevisionsCount(); i++) {
-            task.core()
-                .group(request.getParts(i).getGroup())
-                .history()
-                .onSeen(response.getRevisions(i));
+            var part = request.getParts(i);
+            task.core().group(part.getGroup()).history().onSeen(response.getRevisions(i));
+            if (part.getWritesCount() > 0) {
+              revisions.put(part.getGroup(), response.getRevisions(i));
+            }
           }
-          return Promise.of(response.getCommitted());
-        },
-        BufferedTransaction::unconfirmed);
+          return response.getCommitted();
+        });
   }
 
   /// Reports the effect of a failed commit as unknown even if its request was applied, because
   /// applying the request may have ended in a conflict instead of a commit.
-  private static Promise<Boolean> unconfirmed(CallError why) {
+  private static <T> Promise<T> unconfirmed(CallError why) {
     return Promise.failed(
         why.effect() == CallError.Effect.APPLIED ? why.with(CallError.Effect.UNKNOWN) : why);
   }

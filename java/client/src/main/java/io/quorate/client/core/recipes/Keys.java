@@ -5,11 +5,17 @@ import io.quorate.api.Compare;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.WatchCreateRequest;
+import java.util.Comparator;
 
 /// A range of keys, encoded as in etcd, and the requests that recipes make with it.
 ///
 /// @param end empty for a single key
 public record Keys(ByteString key, ByteString end) {
+
+  /// The end of a range that has no upper limit.
+  private static final ByteString NO_LIMIT = ByteString.copyFrom(new byte[1]);
+
+  static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
   public static Keys single(ByteString key) {
     return new Keys(key, ByteString.EMPTY);
@@ -24,6 +30,26 @@ public record Keys(ByteString key, ByteString end) {
 
   static Keys between(String first, String end) {
     return new Keys(ByteString.copyFromUtf8(first), ByteString.copyFromUtf8(end));
+  }
+
+  boolean isSingle() {
+    return end.isEmpty();
+  }
+
+  boolean contains(ByteString each) {
+    return isSingle()
+        ? key.equals(each)
+        : ORDER.compare(key, each) <= 0 && (end.equals(NO_LIMIT) || ORDER.compare(each, end) < 0);
+  }
+
+  /// The part of this range that a read has passed when it has returned the key `last`.
+  Keys through(ByteString last, boolean isDescending) {
+    return isDescending ? new Keys(last, end) : new Keys(key, last.concat(NO_LIMIT));
+  }
+
+  /// The rest of this range after the part [#through] the key `last`. There must be such keys.
+  public Keys beyond(ByteString last, boolean isDescending) {
+    return isDescending ? new Keys(key, last) : new Keys(last.concat(NO_LIMIT), end);
   }
 
   public RangeRequest.Builder range() {
