@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.core.cache.CacheProtocol;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public final class CacheBuilder<V> {
   long maxLocalBytes = 16L << 20;
   Duration lookupTimeout = Duration.ofSeconds(2);
   Duration loadWait = Duration.ofSeconds(30);
-  @Nullable Duration changeTimeout;
+  private @Nullable Duration changeTimeout;
   boolean failsWhenUnavailable;
 
   CacheBuilder(Calls calls, String name, Codec<V> codec) {
@@ -87,15 +88,25 @@ public final class CacheBuilder<V> {
     return this;
   }
 
-  /// Lets this cache end each [CacheChange] of any program that has been open for longer than this
-  /// time, by the wall clocks of both hosts. By default it ends none, so the keys of a program that
-  /// dies within a change stay uncached until an operator ends that change.
+  /// Sets when the other programs end a [CacheChange] of this one, if it dies or is cut off: this
+  /// long after its lease of ten seconds. The default is the time to live. It is rounded up to
+  /// seconds.
   ///
-  /// If the other program is only slow or cut off, and changes the source after this time, hits can
-  /// return the old value until that program has closed its change, or the value has expired.
+  /// If this program changes the source even later, hits can return the old value until it has
+  /// closed its change, or the value has expired.
+  ///
+  /// @param time more than ten years, such as `ChronoUnit.FOREVER.getDuration()`, for no timeout.
+  ///   An operator must then end the changes of dead programs
   public CacheBuilder<V> changeTimeout(Duration time) {
     changeTimeout = positive("change timeout", time);
     return this;
+  }
+
+  long changeSeconds() {
+    var time = Objects.requireNonNullElse(changeTimeout, timeToLive);
+    return time.compareTo(LONGEST_LIFE) > 0
+        ? CacheProtocol.NO_TIMEOUT
+        : time.plusSeconds(1).minusNanos(1).toSeconds();
   }
 
   private static Duration positive(String what, Duration time) {

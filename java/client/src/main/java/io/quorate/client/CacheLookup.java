@@ -27,6 +27,14 @@ public final class CacheLookup<V> {
     return Optional.ofNullable(value);
   }
 
+  /// Returns this lookup for a load whose source may be as old as an earlier moment, such as the
+  /// start of a transaction. The value is then stored only if the key is unchanged since that
+  /// moment.
+  public CacheLookup<V> since(CacheMoment start) {
+    return new CacheLookup<>(
+        cache, key, reading == null ? null : reading.since(start.moment), value);
+  }
+
   boolean canStore() {
     return reading != null && !reading.isChanging();
   }

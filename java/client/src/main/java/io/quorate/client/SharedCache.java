@@ -1,6 +1,8 @@
 package io.quorate.client;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
@@ -35,8 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class SharedCache<V> implements AutoCloseable {
   private static final long WARNING_PAUSE = 60 * Loop.SECOND;
 
-  /// The age at which an open [CacheChange] probably belongs to a program that has died.
-  private static final Duration ABANDONED = Duration.ofMinutes(1);
+  /// The age from which an open [CacheChange] is reported.
+  private static final Duration LONG_CHANGE = Duration.ofMinutes(1);
+
+  /// How often [#putIfAbsent] checks whether a [CacheChange] has ended.
+  private static final long CHANGE_POLL = 50 * Loop.MILLISECOND;
 
   private final String name;
   private final Codec<V> codec;
@@ -44,7 +49,6 @@ public final class SharedCache<V> implements AutoCloseable {
   private final Calls writes;
   private final Calls lookups;
   private final long loadWait;
-  private final @Nullable Duration changeTimeout;
   private final boolean failsWhenUnavailable;
   private final LocalCopies<V> copies;
   private final CacheProtocol<V> protocol;
@@ -61,12 +65,15 @@ public final class SharedCache<V> implements AutoCloseable {
     writes = settings.calls;
     lookups = writes.with(writes.view().within(Shell.nanos(settings.lookupTimeout)).retryingFor(0));
     loadWait = Shell.nanos(settings.loadWait);
-    changeTimeout = settings.changeTimeout;
     failsWhenUnavailable = settings.failsWhenUnavailable;
     copies = new LocalCopies<>(new ConcurrentHashMap<>(), settings.maxLocalBytes);
     protocol =
         new CacheProtocol<>(
-            name, settings.consistency.level(), settings.timeToLive.toSeconds(), copies);
+            name,
+            settings.consistency.level(),
+            settings.timeToLive.toSeconds(),
+            settings.changeSeconds(),
+            copies);
     subscription = new Subscription(writes.shell(), failure -> {});
     subscription.begin(writes.view(), this::keepCopies);
   }
@@ -86,6 +93,11 @@ public final class SharedCache<V> implements AutoCloseable {
     return name;
   }
 
+  /// Returns the present moment, as far as this client has seen it. No node is called.
+  public CacheMoment now() {
+    return new CacheMoment(protocol.now());
+  }
+
   /// Returns the cached value; empty for a miss.
   public Optional<V> get(String key) {
     var local = localHit(key);
@@ -99,7 +111,7 @@ public final class SharedCache<V> implements AutoCloseable {
   ///   gets its exceptions
   public V get(String key, Function<String, ? extends V> loader) {
     var local = localHit(key);
-    return local != null ? local : valueOrLoad(key, read(key), loader);
+    return local != null ? local : valueOrLoad(key, counted(read(key)), loader);
   }
 
   /// Returns the cached value, or loads and stores it. Only one caller among all programs runs its
@@ -108,9 +120,17 @@ public final class SharedCache<V> implements AutoCloseable {
   ///
   /// If the loading program dies, the others wait up to ten seconds before one of them takes over.
   public V getLoadingOnce(String key, Function<String, ? extends V> loader) {
-    var local = localHit(key);
+    return lookupInTurn(key, found -> valueOrLoad(key, found, loader));
+  }
+
+  /// Like [#getLoadingOnce], for a caller that loads and stores the value by itself. After a miss,
+  /// the other callers wait until `use` has returned.
+  ///
+  /// @return the result of `use`
+  public <T> T lookupInTurn(String key, Function<CacheLookup<V>, T> use) {
+    var local = localLookup(key);
     if (local != null) {
-      return local;
+      return use.apply(local);
     }
     long end = lookups.shell().now() + loadWait;
     while (true) {
@@ -119,10 +139,10 @@ public final class SharedCache<V> implements AutoCloseable {
       var found = read(key);
       long left = end - lookups.shell().now();
       if (found.value().isPresent() || !found.canStore() || left <= 0) {
-        return valueOrLoad(key, found, loader);
+        return use.apply(counted(found));
       } else if (loading.enterOrAwait(key, left)) {
         try {
-          return loadInTurn(key, left, loader);
+          return loadInTurn(key, left, use);
         } finally {
           loading.leave(key);
         }
@@ -130,12 +150,12 @@ public final class SharedCache<V> implements AutoCloseable {
     }
   }
 
-  private V loadInTurn(String key, long limit, Function<String, ? extends V> loader) {
+  private <T> T loadInTurn(String key, long limit, Function<CacheLookup<V>, T> use) {
     var turn =
         unlessUnavailable(() -> lookups.run(task -> protocol.awaitTurn(task, key, limit)))
             .flatMap(Function.identity());
     try {
-      return valueOrLoad(key, read(key), loader);
+      return use.apply(counted(read(key)));
     } finally {
       turn.ifPresent(hold -> lookups.shell().post(hold::release));
     }
@@ -143,10 +163,15 @@ public final class SharedCache<V> implements AutoCloseable {
 
   /// Looks a key up, for a caller that loads the value by itself.
   public CacheLookup<V> lookup(String key) {
+    var local = localLookup(key);
+    return local != null ? local : counted(read(key));
+  }
+
+  private @Nullable CacheLookup<V> localLookup(String key) {
     var copy = copy(key);
     var value = decode(copy);
     if (value == null) {
-      return counted(read(key));
+      return null;
     }
     counters.localHits.increment();
     return new CacheLookup<>(this, key, copy, value);
@@ -171,7 +196,7 @@ public final class SharedCache<V> implements AutoCloseable {
       var found =
           unlessUnavailable(() -> lookups.run(task -> protocol.read(task, key))).orElse(null);
       if (found != null) {
-        found.oldestChange().ifPresent(this::checkAge);
+        found.changes().forEach(this::checkChange);
       }
       return new CacheLookup<>(this, key, found, decode(found));
     } catch (QuorateException e) {
@@ -180,33 +205,32 @@ public final class SharedCache<V> implements AutoCloseable {
     }
   }
 
-  /// Checks the age of an open [CacheChange], and ends or reports the change if its program has
-  /// probably died. In either case, the current lookup stores no value.
-  private void checkAge(OpenChange change) {
+  /// Ends an open [CacheChange] if its program is gone, and reports it if it takes long. In either
+  /// case, the current lookup stores no value.
+  private void checkChange(OpenChange change) {
     var began = Instant.ofEpochMilli(change.beganMillis());
-    var age = Duration.between(began, Instant.now());
-    if (changeTimeout != null && age.compareTo(changeTimeout) > 0) {
-      if (unlessUnavailable(() -> lookups.run(task -> protocol.endAbandoned(task, change)))
-          .orElse(false)) {
-        // Every change that is ended after its timeout is logged, because it may explain why a
-        // program saw an old value.
-        log(
-            "has ended a change after its timeout",
-            "the process \"%s\" began the change %s at %s"
-                .formatted(change.owner(), change.key(), began));
-      }
-    } else if (age.compareTo(ABANDONED) > 0) {
+    if (change.isAbandoned()) {
+      // Every change that is ended after its timeout is logged, because it may explain why a
+      // program saw an old value.
+      unlessUnavailable(() -> lookups.run(task -> protocol.endAbandoned(task, change)))
+          .ifPresent(done ->
+              log(
+                  "has ended a change after its timeout",
+                  "the process \"%s\" began the change %s at %s"
+                      .formatted(change.owner(), change.name().toStringUtf8(), began)));
+    } else if (began.plus(LONG_CHANGE).isBefore(Instant.now())) {
       counters.failures.increment();
       var namespace = writes.view().namespace();
       warn(
           "stores no values for the keys of an open change",
           () ->
-              "the process \"%s\" began that change at %s. If that process has ended, run: quorate del --group %s -- '%s'"
+              "the process \"%s\" began that change at %s. If that process has ended, you can end the change before its timeout: quorate del --group %s -- '%s'"
                   .formatted(
                       change.owner(),
                       began,
                       writes.view().group(),
-                      ((namespace == null ? "" : namespace.prefix().toStringUtf8()) + change.key())
+                      ((namespace == null ? "" : namespace.prefix().toStringUtf8())
+                              + change.keyToDelete())
                           .replace("'", "'\\''")));
     }
   }
@@ -229,7 +253,7 @@ public final class SharedCache<V> implements AutoCloseable {
   }
 
   private V valueOrLoad(String key, CacheLookup<V> found, Function<String, ? extends V> loader) {
-    var cached = counted(found).value();
+    var cached = found.value();
     if (cached.isPresent()) {
       return cached.get();
     }
@@ -268,9 +292,9 @@ public final class SharedCache<V> implements AutoCloseable {
     counters.puts.increment();
   }
 
-  /// Stores the new value of a key after a closed change that has [expected][CacheChange#expectPut]
-  /// this put. If another change of the key has overlapped that change, the key is evicted instead,
-  /// because either value may be the newer one.
+  /// Stores the new value of a key after a closed change that has covered the key. If another
+  /// change of the key has overlapped that change, the key is evicted instead, because either value
+  /// may be the newer one.
   public void put(String key, V value, CacheChange change) {
     requireValid(key);
     var miss = change.missFor(key);
@@ -307,23 +331,31 @@ public final class SharedCache<V> implements AutoCloseable {
 
   /// Stores a value unless the key already has one. The operation is linearizable at every
   /// consistency level. Like [#put], it ignores earlier evictions, so it is not suitable for
-  /// storing the result of a load.
+  /// storing the result of a load. While a [CacheChange] covers the key, it waits.
   ///
   /// @return the value that the key has; empty if the given one was stored
-  /// @throws QuorateException if the outcome is not known
+  /// @throws QuorateException if the outcome is not known, or a change outlasts the timeout
   public Optional<V> putIfAbsent(String key, V value) {
     requireOpen();
     requireValid(key);
     var bytes = encode(Objects.requireNonNull(value, "the value is null"));
+    long end = writes.shell().now() + writes.view().timeout();
     while (true) {
       var found = writes.run(task -> protocol.readLatest(task, key));
       var present = decode(found);
       if (present != null) {
         return Optional.of(present);
       } else if (found.isChanging()) {
-        // A `CacheChange` that covers the key is still open, so nothing is stored. The call reports
-        // success, as if that change had evicted the new value at once.
-        return Optional.empty();
+        found.changes().forEach(this::checkChange);
+        if (writes.shell().now() >= end) {
+          counters.failures.increment();
+          throw QuorateException.of(
+              CallError.refused(
+                  Status.ABORTED,
+                  "cache \"%s\" stores nothing for this key while its source changes: try again later"
+                      .formatted(name)));
+        }
+        writes.run(task -> task.sleep(CHANGE_POLL));
       } else if (writes.run(task -> protocol.storeOnce(task, found, bytes))) {
         counters.puts.increment();
         return Optional.empty();
@@ -355,7 +387,14 @@ public final class SharedCache<V> implements AutoCloseable {
 
   /// Returns a new [CacheChange] that covers no keys yet. No node is called.
   public CacheChange change() {
-    return new CacheChange(this, protocol);
+    return new CacheChange(this, protocol, null);
+  }
+
+  /// Like [#change()], for a caller that has read the source since an earlier moment. A
+  /// [put][#put(String, Object, CacheChange)] after the change is stored only if no other change of
+  /// its key has ended since that moment.
+  public CacheChange change(CacheMoment since) {
+    return new CacheChange(this, protocol, since.moment);
   }
 
   /// Runs a write to the cache. An interrupt does not prevent it, because the source has already

@@ -16,13 +16,16 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.SharedCache;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,13 +66,14 @@ class SharedCacheTest {
   @Test
   void changeOfADeadProgramIsReportedWithTheKeyThatEndsIt() {
     try (var dying = cluster.connect()) {
-      cache(dying).build().change().evict("tea");
+      var forever = ChronoUnit.FOREVER.getDuration();
+      cache(dying).changeTimeout(forever).build().change().evict("tea");
     }
-    var hold =
-        second
-            .get(Query.of(KeyRange.prefix("quorate/cache/" + name + "/changes/")))
-            .keyValues()
-            .getFirst();
+    var keys =
+        second.get(Query.of(KeyRange.prefix("quorate/cache/" + name + "/changes/"))).keyValues();
+    var hold = keys.get(0);
+    var owner = keys.get(1);
+    assertThat(owner.lease()).isZero();
     var cache = cache(second).build();
     assertThat(cache.lookup("tea").store("old")).isFalse();
     assertThat(cache.statistics().failures()).isZero();
@@ -85,10 +89,11 @@ class SharedCacheTest {
     }
     assertThat(warnings)
         .singleElement(STRING)
-        .contains("some-host 7", "quorate del --group default -- '%s'".formatted(hold.key()));
+        .contains("some-host 7", "quorate del --group default -- '%s'".formatted(owner.key()));
     assertThat(cache.statistics().failures()).isOne();
 
-    second.delete(hold.key().toString());
+    second.delete(owner.key().toString());
+    assertThat(cache.lookup("tea").store("old")).as("this lookup ends the change").isFalse();
     assertThat(cache.lookup("tea").store("new")).isTrue();
   }
 
@@ -116,6 +121,26 @@ class SharedCacheTest {
   }
 
   @Test
+  void putIfAbsentWaitsForAChangeOrThrows() {
+    var impatient = cache(second.within(Duration.ofSeconds(1))).build();
+    var patient = cache(second.within(PATIENCE)).build();
+    List<CompletableFuture<Optional<String>>> claims;
+    try (var change = cache(first).build().change()) {
+      change.clear();
+      claims =
+          Stream.of("a", "b")
+              .map(value ->
+                  CompletableFuture.supplyAsync(
+                      () -> patient.putIfAbsent("tea", value), work -> new Thread(work).start()))
+              .toList();
+      assertThatThrownBy(() -> impatient.putIfAbsent("tea", "c"))
+          .isInstanceOf(QuorateException.class);
+      assertThat(claims).noneMatch(CompletableFuture::isDone);
+    }
+    assertThat(claims).map(CompletableFuture::join).containsOnlyOnce(Optional.empty());
+  }
+
+  @Test
   void oneCallerOfAllProgramsLoads() throws Exception {
     var loads = new AtomicInteger();
     var north = cache(first).build();
@@ -139,9 +164,9 @@ class SharedCacheTest {
     var cache = cache(first).build();
 
     assertThatThrownBy(
-            () -> cache.getLoadingOnce("tea", key -> cache.getLoadingOnce(key, _ -> "inner")))
+            () -> cache.getLoadingOnce("tea", key -> cache.getLoadingOnce(key, same -> "inner")))
         .hasMessageContaining("would wait for itself");
-    assertThat(cache.getLoadingOnce("tea", _ -> "later")).isEqualTo("later");
+    assertThat(cache.getLoadingOnce("tea", same -> "later")).isEqualTo("later");
   }
 
   @Test

@@ -49,7 +49,7 @@ public final class GroupState {
   /// The leases of locks and registrations, by their TTL in seconds.
   private final Map<Long, SharedResource<TrustedLease>> leases = new TreeMap<>();
 
-  private History history;
+  private volatile History history;
 
   /// The group's number; negative until a node has answered.
   private int number = -1;
@@ -68,6 +68,7 @@ public final class GroupState {
     this.history = new History(core.begin(view));
   }
 
+  /// Any thread may call this.
   public History history() {
     return history;
   }

@@ -9,20 +9,20 @@ public final class History {
   /// replaced.
   private final Task life;
 
-  private long seenRevision;
+  private volatile long seenRevision;
 
   History(Task life) {
     this.life = life;
   }
 
   /// The highest revision that a response or event has shown. Sequential reads see at least this
-  /// revision.
-  long seenRevision() {
+  /// revision. Any thread may call this.
+  public long seenRevision() {
     return seenRevision;
   }
 
   public void onSeen(long revision) {
-    seenRevision = Math.max(seenRevision, revision);
+    seenRevision = Math.max(seenRevision(), revision);
   }
 
   /// Runs an action if this history ends, or the client stops, before a promise has ended.

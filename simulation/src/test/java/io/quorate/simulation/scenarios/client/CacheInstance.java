@@ -32,7 +32,7 @@ final class CacheInstance {
     this.client = client;
     this.view = view;
     this.copies = new LocalCopies<>(new LinkedHashMap<>(), maxBytes);
-    this.protocol = new CacheProtocol<>("prices", level, life, copies);
+    this.protocol = new CacheProtocol<>("prices", level, life, life, copies);
     protocol.begin(client.core().begin(view), watchFailures::add);
   }
 
@@ -71,15 +71,19 @@ final class CacheInstance {
   }
 
   Promise<ChangeHold> beginChange(@Nullable String key) {
-    return client.call(view, task -> protocol.beginChange(task, key, "a host"));
+    return client.call(view, task -> protocol.beginChange(task, key, "a host", null));
   }
 
-  Promise<Boolean> endAbandoned(OpenChange change) {
+  Promise<Done> endAbandoned(OpenChange change) {
     return client.call(view, task -> protocol.endAbandoned(task, change));
   }
 
-  Promise<Done> endChange(@Nullable String key, ChangeHold hold) {
-    return client.call(view, task -> protocol.endChange(task, key, Optional.of(hold)));
+  Promise<Done> confirmChange(ChangeHold hold) {
+    return client.call(view, task -> protocol.confirmChange(task, hold));
+  }
+
+  Promise<Reading<Long>> endChange(ChangeHold hold) {
+    return client.call(view, task -> protocol.endChange(task, hold));
   }
 
   Promise<Optional<Hold>> awaitTurn(String key, long limit) {

@@ -18,6 +18,8 @@ import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
+import io.quorate.client.core.cache.ChangeHold;
+import io.quorate.client.core.cache.Moment;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.scenarios.fixtures.ClientScenario;
 import io.quorate.simulation.workloads.clients.ClientNetwork;
@@ -27,6 +29,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -118,51 +121,120 @@ class ClientCacheTest extends ClientScenario {
     assertThat(result(south.store(early, 3))).isFalse();
     assertThat(loads(south, "tea/green")).isEqualTo(key != null);
 
-    result(south.endChange(key, foreign));
+    result(south.endChange(foreign));
     result(south.clear());
     result(south.put("tea", 4));
     assertThat(get(south, "tea")).isNull();
     assertThat(loads(south, "tea")).isFalse();
 
-    result(north.endChange(key, own));
+    result(north.endChange(own));
     assertThat(loads(south, "tea")).isTrue();
   }
 
-  @Test
-  void loadDuringAnAbandonedChangeIsNeverStored() {
-    result(north.beginChange("tea"));
+  private boolean isAbandoned(String key) {
+    return result(south.lookup(key)).changes().getFirst().isAbandoned();
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "tea")
+  void changeOfASilentClientEndsAfterItsLeaseAndTheTimeToLive(@Nullable String key) {
+    var hold = result(north.beginChange(key));
+    run(2 * LIFE * SECOND);
+    result(north.confirmChange(hold));
+    client.pause((LIFE + 20) * SECOND);
+    run((LIFE + 5) * SECOND);
+    assertThat(isAbandoned("tea")).isFalse();
+    run(10 * SECOND);
+    assertThat(isAbandoned("tea")).isTrue();
+
+    var during = south.protocol.now();
     var miss = result(south.lookup("tea"));
-    assertThat(result(south.endAbandoned(miss.oldestChange().orElseThrow()))).isTrue();
+    result(south.endAbandoned(miss.changes().getFirst()));
     assertThat(result(south.store(miss, 3))).isFalse();
+    assertThat(result(south.store(result(south.lookup("tea")).since(during), 3))).isFalse();
     assertThat(loads(south, "tea")).isTrue();
+
+    run(10 * SECOND);
+    assertThat(failure(north.confirmChange(hold)).is(Status.Code.NOT_FOUND)).isTrue();
+    result(north.confirmChange(result(north.beginChange("rum"))));
+    assertThat(isAbandoned("rum")).isFalse();
+  }
+
+  @Test
+  void changeIsNotConfirmedDuringALongOutage() {
+    var hold = result(north.beginChange("tea"));
+    scenario.world.hosts().forEach(SimulatedHost::switchOff);
+    run(5 * SECOND);
+    result(north.confirmChange(hold));
+    run(6 * SECOND);
+    assertThat(failure(north.confirmChange(hold)).isTransient()).isTrue();
+
+    scenario.world.hosts().forEach(SimulatedHost::switchOn);
+    run(10 * SECOND);
+    result(north.confirmChange(hold));
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "tea")
+  void loadFromASnapshotThatBeganDuringAChangeIsNotStored(@Nullable String key) {
+    var hold = result(north.beginChange(key));
+    result(south.lookup("rum"));
+    var snapshot = south.protocol.now();
+    result(north.endChange(hold));
+
+    var miss = result(south.lookup("tea"));
+    assertThat(result(south.store(miss.since(snapshot), 3))).isFalse();
+    assertThat(result(south.store(miss.since(Moment.UNKNOWN), 3))).isFalse();
+    assertThat(result(south.store(miss.since(south.protocol.now()), 4))).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tea, tea", "tea,", ", tea", ","})
+  void newValueIsStoredOnlyAfterAChangeThatNoOtherHasOverlapped(
+      @Nullable String own, @Nullable String foreign) {
+    var earlier = result(south.beginChange(foreign));
+    var hold = result(north.beginChange(own));
+    result(south.endChange(earlier));
+    assertThat(storesAfter(hold)).as("the other ends first").isFalse();
+
+    earlier = result(south.beginChange(foreign));
+    assertThat(storesAfter(result(north.beginChange(own)))).as("the other is open").isFalse();
+    result(south.endChange(earlier));
+
+    assertThat(storesAfter(result(north.beginChange(own)))).isTrue();
+  }
+
+  private boolean storesAfter(ChangeHold hold) {
+    return result(north.store(result(north.endChange(hold)).missOf("tea"), 3));
   }
 
   @Test
   void changeThatAnotherClientHasEndedEvictsAtItsEnd() {
     var hold = result(north.beginChange("tea"));
-    result(south.endAbandoned(result(south.lookup("tea")).oldestChange().orElseThrow()));
+    result(south.endAbandoned(result(south.lookup("tea")).changes().getFirst()));
     assertThat(loads(south, "tea")).isTrue();
-    result(north.endChange("tea", hold));
+    result(north.endChange(hold));
     assertThat(get(south, "tea")).isNull();
   }
 
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = "tea")
-  void changeOutlastsAnyPauseAndLaterChanges(@Nullable String key) {
+  void changeOutlastsAPauseAndLaterChanges(@Nullable String key) {
     var early = result(south.lookup("tea"));
     var hold = result(north.beginChange(key));
     assertThat(result(south.store(early, 3))).isFalse();
     client.pause(200 * SECOND);
     run(190 * SECOND);
-    result(south.endChange(key, result(south.beginChange(key))));
+    result(south.endChange(result(south.beginChange(key))));
     result(south.clear());
     assertThat(loads(south, "tea")).isFalse();
-    assertThat(result(south.lookup("tea")).oldestChange().orElseThrow().owner())
-        .isEqualTo("a host");
+    assertThat(result(south.lookup("tea")).changes().getFirst().owner()).isEqualTo("a host");
 
     run(11 * SECOND);
-    result(north.endChange(key, hold));
+    result(north.endChange(hold));
     assertThat(loads(south, "tea")).isTrue();
   }
 
@@ -174,8 +246,8 @@ class ClientCacheTest extends ClientScenario {
     var interrupted = north.beginChange("rum");
     run(micros * MILLISECOND / 1_000);
     scenario.world.hosts().forEach(SimulatedHost::switchOff);
-    var end = north.endChange("tea", hold);
-    interrupted.map(begun -> north.endChange("rum", begun));
+    var end = north.endChange(hold);
+    interrupted.map(begun -> north.endChange(begun));
     run(40 * SECOND);
     assertThat(failure(end).isTransient()).isTrue();
 

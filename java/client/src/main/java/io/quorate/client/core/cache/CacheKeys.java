@@ -9,6 +9,7 @@ import io.quorate.api.TxnRequest;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.client.core.recipes.LockQueue;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// | `markers/SLOT` | is written whenever a key of this slot is evicted or replaced |
 /// | `cleared` | is written whenever the cache is cleared |
 /// | `loads/KEY/` | the queue of those who want to load the key |
-/// | `changes/KEY/`, `clears/` | a [ChangeHold] for each open change of the source |
+/// | `changes/KEY/`, `clears/` | a [ChangeHold] and its owner key, for each open change |
 /// | `stamp` | names the data in which the entries were stored: see [DataStamp] |
 ///
 /// An eviction writes a *marker* key. When a slower load tries to store its value, the marker's
@@ -32,6 +33,8 @@ final class CacheKeys {
   /// The number of marker keys, which record evictions and are shared by the cache's keys according
   /// to their hash. All clients of a cache must agree on it, and on the hash function.
   private static final int SLOTS = 16_384;
+
+  private static final String HOLD = "-hold";
 
   private final String directory;
   private final Keys entries;
@@ -84,15 +87,51 @@ final class CacheKeys {
   /// @param key null for a change of all keys
   /// @param id a random number
   ByteString hold(@Nullable String key, long id) {
-    return single(changeFolder(key) + "/" + Long.toHexString(id)).key();
+    return single(changeFolder(key) + "/" + Long.toHexString(id) + HOLD).key();
   }
 
-  /// Returns a transaction that creates a [ChangeHold] and evicts the keys of that change.
+  static boolean hasOwnerKey(ByteString hold) {
+    return hold.endsWith(ByteString.copyFromUtf8(HOLD));
+  }
+
+  /// The key that exists as long as the owner of a [ChangeHold] counts as alive.
+  static ByteString ownerKey(ByteString hold) {
+    return hold.concat(ByteString.copyFromUtf8("-owner"));
+  }
+
+  /// Returns a transaction that creates a [ChangeHold] and evicts the keys of that change. It
+  /// succeeds if these keys were not evicted after a revision, but has its effect in any case.
   ///
   /// @param key null for a change of all keys
-  TxnRequest beginChange(@Nullable String key, ByteString hold, ByteString value) {
-    var eviction = key == null ? clear() : evict(key);
-    return eviction.toBuilder().addSuccess(put(Keys.single(hold), value, 0)).build();
+  TxnRequest beginChange(
+      @Nullable String key, ByteString hold, ByteString value, long lease, long revision) {
+    return evictingWith(
+            key,
+            revision,
+            put(Keys.single(hold), value, 0),
+            put(Keys.single(ownerKey(hold)), ByteString.EMPTY, lease))
+        .build();
+  }
+
+  /// Returns a transaction that deletes a [ChangeHold] and evicts the keys of that change. It
+  /// succeeds if no other change of these keys has overlapped, but has its effect in any case.
+  ///
+  /// @param key null for a change of all keys
+  /// @param revision the create revision of the hold
+  TxnRequest endChange(@Nullable String key, ByteString hold, long revision) {
+    return evictingWith(
+            key, revision, delete(Keys.single(hold)), delete(Keys.single(ownerKey(hold))))
+        .addCompare(isEmpty(below(changeFolder(key))).toBuilder().setCreateRevision(revision))
+        .addCompare(isEmpty(below(key == null ? "changes" : changeFolder(null))))
+        .build();
+  }
+
+  private TxnRequest.Builder evictingWith(@Nullable String key, long revision, RequestOp... more) {
+    var eviction = (key == null ? clear() : evict(key)).toBuilder().addAllSuccess(List.of(more));
+    return eviction
+        .addAllFailure(eviction.getSuccessList())
+        .addCompare(isUnchangedSince(revision, key == null ? below("markers") : marker(key)))
+        .addCompare(isUnchangedSince(revision, cleared));
   }
 
   private static String changeFolder(@Nullable String key) {
@@ -106,26 +145,14 @@ final class CacheKeys {
         .addCompare(isEmpty(below(changeFolder(null))));
   }
 
-  /// Like [#unlessChanging], but if a change is open, the transaction returns the oldest
-  /// [ChangeHold] on the given key, and the oldest one that covers all keys.
+  /// Like [#unlessChanging], but if a change is open, the transaction returns two folders of holds:
+  /// that of the given key, and that of all keys.
   TxnRequest readChanges(String key) {
-    return unlessChanging(key).addFailure(oldestHold(key)).addFailure(oldestHold(null)).build();
+    return unlessChanging(key).addFailure(readHolds(key)).addFailure(readHolds(null)).build();
   }
 
-  private RequestOp oldestHold(@Nullable String key) {
-    return RequestOp.newBuilder().setRequestRange(below(changeFolder(key)).oldest()).build();
-  }
-
-  /// Returns a transaction that succeeds if the given [ChangeHold] belongs to the only open change
-  /// of its keys.
-  ///
-  /// @param key null for all keys
-  TxnRequest ifOnlyChange(@Nullable String key, ChangeHold hold) {
-    return TxnRequest.newBuilder()
-        .addCompare(
-            isEmpty(below(changeFolder(key))).toBuilder().setCreateRevision(hold.revision()))
-        .addCompare(isEmpty(below(key == null ? "changes" : changeFolder(null))))
-        .build();
+  private RequestOp readHolds(@Nullable String key) {
+    return RequestOp.newBuilder().setRequestRange(below(changeFolder(key)).range()).build();
   }
 
   private static Compare isEmpty(Keys range) {
@@ -206,9 +233,10 @@ final class CacheKeys {
         .build();
   }
 
-  private static Compare isUnchangedSince(long revision, Keys single) {
+  private static Compare isUnchangedSince(long revision, Keys range) {
     return Compare.newBuilder()
-        .setKey(single.key())
+        .setKey(range.key())
+        .setRangeEnd(range.end())
         .setTarget(Compare.CompareTarget.MOD)
         .setResult(Compare.CompareResult.LESS)
         .setModRevision(revision + 1)

@@ -8,6 +8,7 @@ import io.quorate.api.TxnResponse;
 import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
+import io.quorate.client.core.GroupState;
 import io.quorate.client.core.KeyValueCalls;
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.NumberedWrite;
@@ -17,7 +18,7 @@ import io.quorate.client.core.Task;
 import io.quorate.client.core.recipes.Acquirable;
 import io.quorate.client.core.recipes.Hold;
 import io.quorate.client.core.recipes.Keys;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,23 +37,31 @@ public final class CacheProtocol<V> {
   /// cache entry. If that client dies, other clients wait until this lease has expired.
   private static final Acquirable.Claim LOAD = new Acquirable.Claim(ByteString.EMPTY, 10);
 
+  /// The timeout with which the change of a dead client never ends by itself.
+  public static final long NO_TIMEOUT = -1;
+
   private final CacheKeys keys;
   private final DataStamp stamp;
   private final EntryLeases leases;
+  private final ChangeLease changeLease;
   private final Invalidator<V> invalidator;
-  private final OwedEvictions owed =
-      new OwedEvictions(this::evictOnce, this::clearOnce, CacheProtocol::releaseOnce);
+  private final OwedEvictions owed = new OwedEvictions(this::evictOnce, this::clearOnce);
   private final boolean keepsCopies;
   private final ReadLevel levelOfReads;
+  private volatile @Nullable GroupState group;
 
   /// Creates the client's side of the cache with the given name. Any thread may call this
   /// constructor.
-  public CacheProtocol(String name, ReadLevel level, long lifeSeconds, LocalCopies<V> copies) {
+  ///
+  /// @param changeSeconds how long a change of this client outlasts its lease, or [#NO_TIMEOUT]
+  public CacheProtocol(
+      String name, ReadLevel level, long lifeSeconds, long changeSeconds, LocalCopies<V> copies) {
     long millis = level.maxStalenessMillis();
     boolean isLimited = millis >= 0 && millis < Loop.FOREVER / Loop.MILLISECOND;
     keys = new CacheKeys(name);
     stamp = new DataStamp(keys);
     leases = new EntryLeases(lifeSeconds);
+    changeLease = new ChangeLease(changeSeconds);
     invalidator =
         new Invalidator<>(keys, copies, isLimited ? millis * Loop.MILLISECOND : Loop.FOREVER);
     keepsCopies = millis >= 0 || level.equals(ReadLevel.EVENTUAL);
@@ -64,10 +73,21 @@ public final class CacheProtocol<V> {
   ///
   /// @param onFailure receives the failure that has ended a watch. A new watch follows
   public void begin(Task life, Consumer<CallError> onFailure) {
+    group = life.group();
+    changeLease.begin(life.with(life.view().inBackground()));
+    // The stamp is checked early, so that the first transaction begins at a known revision.
+    stamp.check(life.with(life.view().inBackground()).restarted());
     owed.begin(life.with(life.view().inBackground()));
     if (keepsCopies) {
       invalidator.begin(life.with(life.view().inBackground()), onFailure);
     }
+  }
+
+  /// Returns the newest revision that the client has seen. Any thread may call this method.
+  public Moment now() {
+    var known = group;
+    var history = known == null ? null : known.history();
+    return history == null ? Moment.UNKNOWN : new Moment(history, history.seenRevision());
   }
 
   /// Returns the local copy of a key if it satisfies the cache's consistency level, and otherwise
@@ -106,8 +126,8 @@ public final class CacheProtocol<V> {
 
   /// Turns the response to a lookup into a [Reading]. After a miss, it checks whether a change of
   /// the source is open. A change that begins later writes an eviction marker, which prevents
-  /// storing the loaded value. Checking only when the value is stored would be too late, because a
-  /// change can end without writing a marker.
+  /// storing the loaded value. So does a change that has ended since the load first read its
+  /// source.
   private Promise<Reading<V>> reading(
       Task task, String key, RangeResponse found, boolean isOutdated) {
     var history = task.group().history();
@@ -118,12 +138,13 @@ public final class CacheProtocol<V> {
     return KeyValueCalls.txn(task, keys.readChanges(key))
         .map(holds -> {
           var miss = new Reading<V>(key, history, revision, null, !holds.getSucceeded());
-          miss.oldestChange =
-              holds.getResponsesList().stream()
-                  .flatMap(each -> each.getResponseRange().getKvsList().stream())
-                  .flatMap(each -> OpenChange.of(each).stream())
-                  .min(Comparator.comparingLong(OpenChange::beganMillis))
-                  .orElse(null);
+          if (!holds.getSucceeded()) {
+            long overdue = changeLease.overdueMillis(task.core().loop());
+            var ofKey = holds.getResponses(0).getResponseRange().getKvsList();
+            var ofAll = holds.getResponses(1).getResponseRange().getKvsList();
+            miss.changes = new ArrayList<>(OpenChange.in(key, ofKey, overdue));
+            miss.changes.addAll(OpenChange.in(null, ofAll, overdue));
+          }
           return miss;
         });
   }
@@ -217,89 +238,91 @@ public final class CacheProtocol<V> {
     return result;
   }
 
-  /// Evicts a key, and keeps all clients from storing it until [#endChange], however long that
-  /// takes. Even if the change cannot begin, the key is evicted, if necessary in the background.
+  /// Evicts a key, and keeps all clients from storing it until the change ends. Even if the change
+  /// cannot begin, the key is evicted, if necessary in the background.
   ///
   /// @param key null for all keys
   /// @param owner the host and process of this client, which others report if it dies
-  public Promise<ChangeHold> beginChange(Task task, @Nullable String key, String owner) {
+  /// @param since when the owner began to read the source; null if it has not yet
+  public Promise<ChangeHold> beginChange(
+      Task task, @Nullable String key, String owner, @Nullable Moment since) {
     var loop = task.core().loop();
-    var hold = keys.hold(key, loop.random(Long.MAX_VALUE));
-    var request = keys.beginChange(key, hold, OpenChange.encode(loop.wallMillis(), owner));
+    var name = keys.hold(key, loop.random(Long.MAX_VALUE));
+    var value = OpenChange.encode(loop.wallMillis(), owner);
+    var persistent = task.persistent();
     var begun =
-        discarding(key, stamp.check(task).then(history -> once(task.persistent(), request)));
-    return begun.then(
-        response -> Promise.of(new ChangeHold(hold, response.getHeader().getRevision())),
-        why -> {
+        stamp
+            .check(task)
+            .then(history ->
+                changeLease.write(
+                    persistent,
+                    lease ->
+                        once(
+                                persistent,
+                                keys.beginChange(
+                                    key, name, value, lease, since == null ? 0 : since.revision()))
+                            .map(response ->
+                                new ChangeHold(
+                                    key,
+                                    name,
+                                    history,
+                                    response.getHeader().getRevision(),
+                                    lease,
+                                    since == null
+                                        || (since.isIn(history) && response.getSucceeded())))));
+    return discarding(key, begun)
+        .recover(why -> {
           if (why.effect() != CallError.Effect.NONE) {
-            owed.addRelease(hold);
+            owed.addEnd(later -> endOnce(later, key, name, 0));
           }
           return evictOrClear(task, key).ended().then(done -> Promise.failed(why));
         });
   }
 
-  /// Returns a cache miss that lets a client store the new value of a key after its own change of
-  /// the source data. An overlapping change of another client is either open at this read, or
-  /// writes an eviction marker later. In both cases, the result is not stored.
+  /// Succeeds if no other client will end a change within the timeout of changes.
+  public Promise<Done> confirmChange(Task task, ChangeHold hold) {
+    return hold.lease() == 0 ? Promise.done() : changeLease.confirm(task, hold.lease());
+  }
+
+  /// Ends a change, and evicts its keys in the same write. If that fails, it is repeated in the
+  /// background.
   ///
-  /// @param key null for all keys
-  public Promise<Reading<V>> readInChange(Task task, @Nullable String key, ChangeHold hold) {
-    var latest = task.with(task.view().reading(ReadLevel.LINEARIZABLE));
-    return stamp
-        .check(latest)
-        .then(history ->
-            KeyValueCalls.txn(latest, keys.ifOnlyChange(key, hold))
-                .map(alone ->
-                    new Reading<>(
-                        "",
-                        history,
-                        alone.getHeader().getRevision(),
-                        null,
-                        !alone.getSucceeded())));
-  }
-
-  /// Ends a change without writing an eviction marker, because a marker would keep the client from
-  /// storing its own result. If the [ChangeHold] was lost, the key is evicted after all.
-  public Promise<Done> endChangeQuietly(Task task, @Nullable String key, ChangeHold hold) {
-    return release(task, hold).then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
-  }
-
-  /// Ends a change of the source data behind a cache key. The key is evicted again, because the
-  /// [ChangeHold] may have been lost.
-  public Promise<Done> endChange(Task task, @Nullable String key, Optional<ChangeHold> hold) {
-    var eviction = evictOrClear(task, key);
-    return hold.map(held -> release(task, held).then(wasHeld -> eviction)).orElse(eviction);
+  /// @return a miss with which the owner can store the new value. It refuses that value if another
+  ///   change has overlapped, because either value may then be the newer one
+  public Promise<Reading<V>> endChange(Task task, ChangeHold hold) {
+    var key = hold.key();
+    var ended = endOnce(task, key, hold.name(), hold.revision());
+    ended.handle(
+        response -> {},
+        why -> {
+          if (key == null) {
+            owed.addClear();
+          } else {
+            owed.add(key);
+          }
+          owed.addEnd(later -> endOnce(later, key, hold.name(), 0));
+        });
+    return ended.map(response -> {
+      boolean wasAlone = hold.wasUnchanged() && response.getSucceeded();
+      return new Reading<>("", hold.history(), response.getHeader().getRevision(), null, !wasAlone);
+    });
   }
 
   /// Ends the change of another client, which is presumed dead. If that client is in fact alive, it
   /// evicts its keys again when it ends the change.
-  public Promise<Boolean> endAbandoned(Task task, OpenChange change) {
-    return releaseOnce(task, ByteString.copyFromUtf8(change.key()));
+  public Promise<Done> endAbandoned(Task task, OpenChange change) {
+    return endOnce(task, change.key(), change.name(), 0).map(response -> Done.DONE);
   }
 
-  /// Deletes a [ChangeHold] from the store. If that fails, the deletion is repeated in the
-  /// background, so the result never fails.
-  ///
-  /// @return whether the hold is known to have existed until now
-  private Promise<Boolean> release(Task task, ChangeHold hold) {
-    return releaseOnce(task.persistent(), hold.key())
-        .recover(why -> {
-          owed.addRelease(hold.key());
-          return Promise.of(false);
-        });
-  }
-
-  private static Promise<Boolean> releaseOnce(Task task, ByteString hold) {
-    var deletion = CacheKeys.deletion(Keys.single(hold));
-    return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getDeleteRangeMethod(), deletion)
-        .start()
-        .map(response -> response.getDeleted() > 0);
+  private Promise<TxnResponse> endOnce(
+      Task task, @Nullable String key, ByteString hold, long revision) {
+    return discarding(key, repeatable(task.persistent(), keys.endChange(key, hold, revision)));
   }
 
   /// Evicts a key, or clears the whole cache.
   ///
   /// @param key the key to evict; null to clear the cache
-  private Promise<Done> evictOrClear(Task task, @Nullable String key) {
+  public Promise<Done> evictOrClear(Task task, @Nullable String key) {
     return key == null ? clear(task) : evict(task, key);
   }
 

@@ -61,7 +61,7 @@ final class EntryLeases {
         });
   }
 
-  private static boolean isLeaseMissing(CallError why) {
+  static boolean isLeaseMissing(CallError why) {
     return why.is(Status.Code.NOT_FOUND) && why.effect() == CallError.Effect.NONE;
   }
 

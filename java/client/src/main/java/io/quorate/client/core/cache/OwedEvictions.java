@@ -1,6 +1,5 @@
 package io.quorate.client.core.cache;
 
-import com.google.protobuf.ByteString;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
@@ -14,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The evictions that the cluster has not confirmed. They are repeated, one at a time, until it
-/// does. Until then, this client must not trust the entries of their keys. Failed deletions of a
+/// does. Until then, this client must not trust the entries of their keys. Failed ends of a
 /// [ChangeHold] are repeated in the same way, after the evictions.
 final class OwedEvictions {
   /// The maximum number of keys with unconfirmed evictions. Beyond that number, the whole cache is
@@ -25,9 +24,8 @@ final class OwedEvictions {
 
   private final BiFunction<Task, String, Promise<Done>> evict;
   private final Function<Task, Promise<Done>> clear;
-  private final BiFunction<Task, ByteString, Promise<Boolean>> release;
   private final Set<String> keys = new LinkedHashSet<>();
-  private final Queue<ByteString> holds = new ArrayDeque<>();
+  private final Queue<Function<Task, Promise<?>>> ends = new ArrayDeque<>();
   private boolean owesClear;
 
   // The eviction in flight is tracked separately from the waiting ones, because it does not cover
@@ -39,12 +37,9 @@ final class OwedEvictions {
   private boolean isRepeating;
 
   OwedEvictions(
-      BiFunction<Task, String, Promise<Done>> evict,
-      Function<Task, Promise<Done>> clear,
-      BiFunction<Task, ByteString, Promise<Boolean>> release) {
+      BiFunction<Task, String, Promise<Done>> evict, Function<Task, Promise<Done>> clear) {
     this.evict = evict;
     this.clear = clear;
-    this.release = release;
   }
 
   /// Repeats evictions until the task is cancelled.
@@ -72,14 +67,14 @@ final class OwedEvictions {
     repeatSoon();
   }
 
-  void addRelease(ByteString hold) {
-    holds.add(hold);
+  void addEnd(Function<Task, Promise<?>> end) {
+    ends.add(end);
     repeatSoon();
   }
 
   private void repeatSoon() {
     var task = life;
-    if (task != null && !isRepeating && (owesClear || !keys.isEmpty() || !holds.isEmpty())) {
+    if (task != null && !isRepeating && (owesClear || !keys.isEmpty() || !ends.isEmpty())) {
       isRepeating = true;
       task.after(PAUSE, () -> repeat(task));
     }
@@ -95,9 +90,9 @@ final class OwedEvictions {
       keys.remove(key);
       evicting = key;
       follow(task, evict.apply(task.restarted(), key), () -> add(key));
-    } else if (!holds.isEmpty()) {
-      var hold = holds.remove();
-      follow(task, release.apply(task.restarted(), hold), () -> addRelease(hold));
+    } else if (!ends.isEmpty()) {
+      var end = ends.remove();
+      follow(task, end.apply(task.restarted()), () -> addEnd(end));
     } else {
       isRepeating = false;
     }

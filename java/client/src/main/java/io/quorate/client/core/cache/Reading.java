@@ -2,7 +2,7 @@ package io.quorate.client.core.cache;
 
 import com.google.protobuf.ByteString;
 import io.quorate.client.core.History;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +20,7 @@ public final class Reading<V> {
   private final boolean isChanging;
   private volatile @Nullable V value;
 
-  /// The oldest unfinished change of the source data behind this key; null if there is none.
-  @Nullable OpenChange oldestChange;
+  List<OpenChange> changes = List.of();
 
   /// Whether this copy has had a hit since [LocalCopies] last checked. The field is not
   /// synchronized, because a lost update can only displace the copy early, which costs one read
@@ -40,15 +39,20 @@ public final class Reading<V> {
     this.isChanging = isChanging;
   }
 
-  /// Whether a change of the source was open, so that a loaded value must not be stored.
+  /// Whether a change of the source may have been open, so that a loaded value must not be stored.
   public boolean isChanging() {
     return isChanging;
   }
 
-  /// The oldest unfinished change of the source data that keeps this key out of the cache, if there
-  /// is one.
-  public Optional<OpenChange> oldestChange() {
-    return Optional.ofNullable(oldestChange);
+  /// The unfinished changes of the source data that keep this key out of the cache.
+  public List<OpenChange> changes() {
+    return changes;
+  }
+
+  /// Returns this reading for a load that may have read its source as early as a given moment.
+  public Reading<V> since(Moment start) {
+    long earlier = Math.min(revision, start.revision());
+    return new Reading<>(key, history, earlier, bytes, isChanging || !start.isIn(history));
   }
 
   /// Returns a miss for another key, which refers to the same revision of the group's data as this
