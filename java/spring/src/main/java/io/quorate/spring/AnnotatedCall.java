@@ -1,200 +1,271 @@
 package io.quorate.spring;
 
-import io.quorate.client.AsyncClient;
+import io.quorate.client.SharedCache;
 import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BiConsumer;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheErrorHandler;
-import org.springframework.cache.interceptor.CacheEvictOperation;
 import org.springframework.cache.interceptor.CacheOperation;
-import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.util.function.SingletonSupplier;
 
 /// One call of a method with Spring's cache annotations.
 ///
-/// If the method returns a future or a publisher, Spring writes to the cache on the thread that
-/// completes it, which may be an event loop. The cache writes therefore run on other threads, and
-/// the method's result completes after them, without blocking a thread.
+/// Spring evicts only after the method has returned, which is too late if the method commits. So
+/// the keys that the annotations evict or put are held from before the method until the end of the
+/// call, or of the caller's transaction.
 ///
-/// If one cache write threw, Spring would skip all later writes, and leave old values in their
-/// caches. So the failure of a write is held back, and thrown only at the end of the call.
+/// Spring's own writes are collected, and made at the end of the call. For a future or a publisher,
+/// that happens on another thread, because the one that completes it may be an event loop.
 final class AnnotatedCall {
   /// One cache annotation of the method, as it is used in one call.
-  record Use(AnnotatedCall call, Class<?> bean, Method method, CacheOperation operation) {
-    boolean isLoad() {
-      return operation instanceof CacheableOperation;
-    }
+  record Use(AnnotatedCall call, Class<?> bean, Method method, CacheOperation operation) {}
 
-    boolean isBeforeInvocation() {
-      return operation instanceof CacheEvictOperation evict && evict.isBeforeInvocation();
-    }
-  }
+  /// A key that the method evicts or puts.
+  ///
+  /// @param text null for all keys of the cache
+  /// @param isFromResult whether the key is known only after the method has run
+  /// @param onFailure passes a failure to the application's error handler
+  record Key(
+      OpenCache cache,
+      @Nullable String text,
+      boolean isFromResult,
+      Consumer<RuntimeException> onFailure) {}
 
-  private final Supplier<CacheErrorHandler> errors;
-  private CompletableFuture<?> writes = CompletableFuture.completedFuture(null);
-  private final boolean mayBlock;
+  private static final ThreadLocal<@Nullable AnnotatedCall> INNERMOST = new ThreadLocal<>();
 
-  /// Whether the future of an asynchronous method has completed.
-  private volatile boolean hasCompleted;
+  final Supplier<CacheErrorHandler> errors;
+  private final Supplier<List<Key>> keys;
+  private final @Nullable AnnotatedCall outer = INNERMOST.get();
 
-  /// The transaction of the calling thread, or null if it has none. A reactive transaction becomes
-  /// known only when someone subscribes to the method's publisher.
-  private volatile @Nullable CacheTransaction transaction = CacheTransaction.current();
+  /// The caller's transaction. A reactive one becomes known only with the subscription.
+  private volatile CacheTransaction transaction = CacheTransaction.current();
 
-  /// The cache writes that were made before anyone subscribed to the method's publisher. They are
-  /// repeated if the subscriber turns out to have a reactive transaction.
-  private final List<Runnable> earlyWrites = new CopyOnWriteArrayList<>();
-
-  /// The [CacheTransaction] that keeps cache keys evicted while the annotated method runs. It
-  /// covers the keys that the method's annotations evict or put.
-  private volatile CacheTransaction change = new CacheTransaction();
-
-  private volatile boolean hasCommitted;
+  private final Run first = new Run();
+  private final AtomicInteger openRuns = new AtomicInteger(1);
+  private final Queue<Consumer<CacheTransaction>> writes = new ConcurrentLinkedQueue<>();
   private volatile boolean hasRolledBack;
-  private volatile boolean usesQuorate;
-  private volatile boolean hasReturned;
-  private volatile @Nullable RuntimeException failure;
+  private volatile boolean isPublisher;
 
-  AnnotatedCall(boolean mayBlock, Supplier<CacheErrorHandler> errors) {
-    this.mayBlock = mayBlock;
+  /// The caches of Quorate that the annotations use, by their native caches.
+  private final Map<Object, OpenCache> caches = new ConcurrentHashMap<>();
+
+  AnnotatedCall(Function<AnnotatedCall, List<Key>> keys, Supplier<CacheErrorHandler> errors) {
+    this.keys = SingletonSupplier.of(() -> keys.apply(this));
     this.errors = errors;
   }
 
-  void onHandleCreated() {
-    usesQuorate = true;
+  /// The calls that this thread is running, from the innermost one.
+  static Stream<AnnotatedCall> running() {
+    return Stream.iterate(INNERMOST.get(), Objects::nonNull, each -> each.outer);
   }
 
-  @Nullable CacheTransaction transaction() {
+  /// The transactions that hold the keys of this call.
+  Stream<CacheTransaction> holders() {
+    return Stream.of(transaction, first.own);
+  }
+
+  CacheTransaction transaction() {
     return transaction;
   }
 
-  CacheTransaction change() {
-    return change;
+  void onCacheUsed(OpenCache cache) {
+    caches.put(cache.shared, cache);
   }
 
-  /// Begins a new [CacheTransaction] for one subscription to the method's publisher. A publisher
-  /// does its work after the method has returned, once for each subscription.
-  CacheTransaction nextChange() {
-    var next = new CacheTransaction();
-    change = next;
-    return next;
+  /// Returns the cache of Quorate behind any decorators, or null for a cache of another kind.
+  @Nullable OpenCache cacheBehind(Cache cache) {
+    return cache.getNativeCache() instanceof SharedCache<?> shared ? caches.get(shared) : null;
   }
 
-  /// Records that a transaction commits within the annotated method.
-  void onCommit() {
-    hasCommitted = true;
-  }
-
-  /// Records that a transaction rolls back within the annotated method. The method's result may
-  /// still reflect the writes that were rolled back.
+  /// Records that a transaction rolls back within the method. Its result may still show the writes
+  /// that were rolled back, so it is not stored.
   void onRollback() {
     hasRolledBack = true;
   }
 
-  /// Whether an annotation may store its value in the cache. Nothing may be stored within a
-  /// transaction or after a rollback. After a commit, only the result of a load may be stored,
-  /// because puts need not reach the cache in the order of their commits.
-  boolean mayStore(Use use) {
-    return transaction == null && !hasRolledBack && (use.isLoad() || !hasCommitted);
+  boolean hasRolledBack() {
+    return hasRolledBack;
   }
 
-  private void join(CacheTransaction reactive) {
-    transaction = reactive;
-    earlyWrites.forEach(Runnable::run);
+  /// Makes a write at the end of the call, or at once if the call has ended. The write gets the
+  /// transaction that holds its key.
+  @SuppressWarnings("FutureReturnValueIgnored") // the subscriber has cancelled, so nobody waits
+  void write(Consumer<CacheTransaction> write) {
+    writes.add(write);
+    if (openRuns.get() == 0) {
+      Runnable late = () -> CacheTransaction.runAll(takeWrites(transaction));
+      if (isPublisher) {
+        inBackground(late);
+      } else {
+        late.run();
+      }
+    }
   }
 
-  /// Runs a cache write, either immediately or after the earlier writes of this call.
+  /// Removes the writes that have been collected so far, for the caller to make them.
+  List<Runnable> takeWrites(CacheTransaction holder) {
+    return Stream.generate(writes::poll)
+        .takeWhile(Objects::nonNull)
+        .<Runnable>map(write -> () -> write.accept(holder))
+        .toList();
+  }
+
+  /// Runs the call.
   ///
-  /// @param onFailure passes a failure to the application's handler
-  void write(
-      Use use,
-      AsyncClient threads,
-      Runnable write,
-      BiConsumer<CacheErrorHandler, RuntimeException> onFailure) {
-    Runnable handled =
+  /// @param spring applies the annotations around the invoker that it is given
+  @SuppressWarnings("FutureReturnValueIgnored") // a subscription repeats the early evictions
+  @Nullable Object run(
+      Method method,
+      CacheOperationInvoker invoker,
+      Function<CacheOperationInvoker, @Nullable Object> spring) {
+    var type = method.getReturnType();
+    Supplier<@Nullable Object> holding =
         () -> {
-          try {
-            write.run();
-          } catch (RuntimeException e) {
-            onFailure.accept(errors.get(), e);
+          if (Publishers.adapterOf(type) == null && !Publishers.isSuspending(method)) {
+            first.hold(Future.class.isAssignableFrom(type) || type == CompletionStage.class);
           }
+          return invoker.invoke();
         };
-    boolean isImmediate = mayBlock || hasCompleted;
-    if (isImmediate && use.isBeforeInvocation()) {
-      // a failure is thrown at once, so that the annotated method does not run and change the data
-      // behind the cache
-      write.run();
-    } else if (isImmediate) {
-      writeNow(handled);
-    } else {
-      writeLater(threads, handled);
-      if (use.isBeforeInvocation()) {
-        earlyWrites.add(() -> writeLater(threads, handled));
-      }
-    }
-  }
-
-  private void writeNow(Runnable write) {
+    Object result;
     try {
-      write.run();
-    } catch (RuntimeException e) {
-      if (hasReturned) {
-        // thrown at once, because the annotated method has already returned: this write was
-        // triggered by the end of a transaction
-        throw e;
-      } else if (failure == null) {
-        failure = e;
+      result = inside(() -> spring.apply(() -> inside(holding)));
+    } catch (RuntimeException | Error e) {
+      first.end(e);
+      throw e;
+    }
+    var adapter = result == null ? null : Publishers.adapterOf(result.getClass());
+    if (caches.isEmpty()) {
+      return result;
+    } else if (result != null && adapter != null) {
+      isPublisher = true;
+      openRuns.decrementAndGet();
+      var early = new ArrayList<>(takeWrites(transaction));
+      early.add(first::release);
+      inBackground(() -> CacheTransaction.runAll(early));
+      return Publishers.WithReactor.following(adapter, result, this::subscribe);
+    } else if (result instanceof CompletableFuture<?> future) {
+      var ended =
+          future
+              .handle((value, e) -> inBackground(() -> first.end(e)))
+              .thenCompose(end -> end.thenCompose(done -> future));
+      return type.isInstance(ended) ? ended : future;
+    }
+    first.end(null);
+    return result;
+  }
+
+  private CompletableFuture<Boolean> inBackground(Runnable work) {
+    return caches
+        .values()
+        .iterator()
+        .next()
+        .threads
+        .call(client -> {
+          work.run();
+          return true;
+        });
+  }
+
+  private @Nullable Object inside(Supplier<@Nullable Object> work) {
+    return BindingInterceptor.with(INNERMOST, this, work);
+  }
+
+  private Run subscribe(Optional<CacheTransaction> reactive) {
+    reactive.ifPresent(each -> transaction = each);
+    openRuns.incrementAndGet();
+    return new Run();
+  }
+
+  /// One execution of the method. A publisher does its work after the method has returned, once for
+  /// each subscription.
+  final class Run {
+    /// Holds the keys that the caller's transaction does not hold for long enough.
+    private final CacheTransaction own = transaction.forMethod();
+
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private volatile @Nullable Key held;
+
+    /// Holds the keys. If that fails, the method does not run, unless the application's error
+    /// handler ignores the failure.
+    ///
+    /// @param mayOutlast whether the method may still run after the caller's transaction has ended
+    void hold(boolean mayOutlast) {
+      boolean isInTransaction = transaction.isOpen();
+      if (isInTransaction) {
+        hold(transaction, key -> !key.isFromResult);
+        // While the transaction is suspended, the method can commit before its result is known.
+        transaction.onSuspension.put(this, () -> hold(own, Key::isFromResult));
+      }
+      if (!isInTransaction || mayOutlast) {
+        hold(own, key -> true);
       }
     }
-  }
 
-  private void writeLater(AsyncClient threads, Runnable write) {
-    Supplier<CompletableFuture<Boolean>> start =
-        () ->
-            threads.call(client -> {
-              write.run();
-              return true;
-            });
-    synchronized (this) {
-      // A failed cache write does not prevent the next write, but it makes the whole call fail.
-      writes = CompletableFuture.allOf(writes, afterWrites(start::get));
+    private void hold(CacheTransaction holder, Predicate<Key> which) {
+      for (var key : keys.get().stream().filter(which).toList()) {
+        try {
+          holder.evict(key.cache, key.text);
+          held = key;
+        } catch (RuntimeException e) {
+          key.onFailure.accept(e);
+        }
+      }
     }
-  }
 
-  synchronized CompletableFuture<?> afterWrites(Supplier<CompletableFuture<?>> step) {
-    return writes.handle((result, thrown) -> true).thenCompose(ended -> step.get());
-  }
-
-  /// Returns a future for the cache writes so far, and forgets their outcome. So a new subscription
-  /// to the same publisher does not inherit their failures.
-  private synchronized CompletableFuture<?> takeWrites() {
-    var taken = writes;
-    writes = taken.handle((result, thrown) -> true);
-    return taken;
-  }
-
-  /// Wraps the method's result so that it completes only when the cluster has confirmed the cache
-  /// writes.
-  @SuppressWarnings("FutureReturnValueIgnored") // the method's declared return type is a future
-  @Nullable Object delayed(@Nullable Object result) {
-    hasReturned = true;
-    var first = failure;
-    if (first != null) {
-      throw first;
-    } else if (mayBlock || !usesQuorate || result == null) {
-      return result;
-    } else if (result instanceof CompletableFuture<?> future) {
-      return future.thenCompose(value -> {
-        // The method's future has completed, so later cache writes run immediately. They are
-        // triggered by the end of a transaction, when the method's result can no longer wait for
-        // them.
-        hasCompleted = true;
-        return takeWrites().thenApply(ended -> value);
-      });
+    /// How long this run continues after its subscription is cancelled. A statement that was sent
+    /// before the cancellation may still be committed.
+    Duration afterCancellation() {
+      return Duration.ofSeconds(keys.get().isEmpty() ? 0 : 10);
     }
-    return Publishers.delayed(result, this::join, this::takeWrites);
+
+    /// Makes the collected writes, and releases the keys.
+    ///
+    /// @param failure what the method has thrown. The caller gets that instead of a cache's failure
+    void end(@Nullable Throwable failure) {
+      if (hasEnded.compareAndSet(false, true)) {
+        openRuns.decrementAndGet();
+        var all = new ArrayList<>(takeWrites(transaction.isAbsent() ? own : transaction));
+        all.add(this::release);
+        try {
+          CacheTransaction.runAll(all);
+        } catch (RuntimeException e) {
+          if (failure == null) {
+            throw e;
+          }
+        }
+      }
+    }
+
+    private void release() {
+      transaction.onSuspension.remove(this);
+      try {
+        own.end(true);
+      } catch (RuntimeException e) {
+        var key = held;
+        if (key != null) {
+          key.onFailure.accept(e);
+        }
+      }
+    }
   }
 }

@@ -1,47 +1,53 @@
 package io.quorate.spring;
 
-import io.quorate.client.AsyncClient;
 import io.quorate.client.CacheLookup;
-import io.quorate.client.SharedCache;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
 
 /// The view of a cache that one cache annotation uses during one method call.
 final class AnnotationHandle extends CacheHandle {
+  private record Miss(String key, CacheLookup<ValueWrapper> lookup) {}
+
   private final AnnotatedCall.Use use;
   private final ResolvableType type;
-
-  private volatile @Nullable CacheLookup<ValueWrapper> miss;
+  private volatile @Nullable Miss miss;
 
   /// Creates the view of a cache for one annotation in one method call.
   ///
   /// @param type the type of the values which the method returns
-  AnnotationHandle(
-      SharedCache<ValueWrapper> cache,
-      AsyncClient threads,
-      AnnotatedCall.Use use,
-      ResolvableType type) {
-    super(cache, threads);
+  AnnotationHandle(OpenCache cache, AnnotatedCall.Use use, ResolvableType type) {
+    super(cache);
     this.use = use;
     this.type = type;
+    use.call().onCacheUsed(cache);
   }
 
   @Override
-  @Nullable CacheTransaction transaction() {
+  String caller() {
+    return ClassUtils.getQualifiedMethodName(use.method());
+  }
+
+  @Override
+  CacheTransaction transaction() {
     return use.call().transaction();
   }
 
   @Override
-  boolean isLoad() {
-    return use.isLoad();
+  boolean mayStore() {
+    return !use.call().hasRolledBack();
   }
 
   @Override
-  boolean mayStore() {
-    return use.call().mayStore(use);
+  List<Runnable> takeEarlyWrites() {
+    return use.call().takeWrites(transaction());
   }
 
   @Override
@@ -57,36 +63,82 @@ final class AnnotationHandle extends CacheHandle {
   }
 
   @Override
-  ValueWrapper wrap(@Nullable Object value) {
+  TypedValue wrap(@Nullable Object value) {
     return new TypedValue(value, type);
   }
 
   @Override
-  void onMiss(String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync) {
-    miss = lookup;
+  void onMiss(
+      String key,
+      @Nullable CacheLookup<ValueWrapper> lookup,
+      CacheTransaction transaction,
+      boolean isAsync) {
+    miss = lookup == null ? null : new Miss(key, lookup);
   }
 
-  /// Looks a key up asynchronously. The lookup waits for the evictions that must run before the
-  /// method is invoked.
+  /// Reports a miss at once for other types than Spring's own, such as Kotlin's `Flow`. After a
+  /// late miss, Spring would cast the method's result to `Mono` or `Flux`.
   @Override
-  public CompletableFuture<?> retrieve(Object key) {
-    return use.call().afterWrites(() -> super.retrieve(key));
-  }
-
-  /// Returns the action that stores a value. Spring also puts a loaded value into caches in which
-  /// it has not looked the key up. Such caches do not store the value, because without a lookup
-  /// nothing shows whether the load began before an eviction.
-  @Override
-  Runnable storing(String key, ValueWrapper value) {
-    var lookup = miss;
-    if (lookup != null) {
-      return () -> lookup.store(value);
+  public @Nullable CompletableFuture<?> retrieve(Object key) {
+    var returned = use.method().getReturnType();
+    if (CompletableFuture.class.isAssignableFrom(returned) || Publishers.isOfReactor(returned)) {
+      return super.retrieve(key);
     }
-    return isLoad() ? () -> {} : () -> use.call().change().put(cache, key, value);
+    cache.refuse(
+        caller(), null, "a %s is cached only with sync = true".formatted(returned.getName()));
+    return null;
+  }
+
+  /// Stores a value. Spring also puts a loaded value into caches in which it has not looked the key
+  /// up. Such caches do not store the value, because without a lookup nothing shows whether the
+  /// load began before an eviction.
+  @Override
+  public void put(Object key, @Nullable Object value) {
+    BiConsumer<CacheErrorHandler, RuntimeException> onFailure =
+        (handler, e) -> handler.handleCachePutError(e, this, key, value);
+    if (use.operation() instanceof CacheableOperation) {
+      var missed = miss;
+      var encoded = missed != null && mayStore() ? cache.encoded(wrap(value), caller()) : null;
+      if (missed != null && encoded != null) {
+        var lookup = transaction().dated(missed.lookup);
+        write(holder -> transaction().load(cache, missed.key, lookup, encoded), onFailure);
+      }
+      return;
+    }
+    var text = cache.textOf(key, caller());
+    if (text != null && mayStore()) {
+      write(holder -> holder.put(cache, text, wrap(value), caller()), onFailure);
+    } else if (text != null) {
+      write(holder -> holder.evict(cache, text), onFailure);
+    }
   }
 
   @Override
-  void write(Runnable write, BiConsumer<CacheErrorHandler, RuntimeException> onFailure) {
-    use.call().write(use, threads, write, onFailure);
+  public void evict(Object key) {
+    var text = cache.textOf(key, caller());
+    if (text != null) {
+      write(
+          holder -> holder.evict(cache, text),
+          (handler, e) -> handler.handleCacheEvictError(e, this, key));
+    }
+  }
+
+  @Override
+  public void clear() {
+    write(
+        holder -> holder.evict(cache, null),
+        (handler, e) -> handler.handleCacheClearError(e, this));
+  }
+
+  private void write(
+      Consumer<CacheTransaction> write, BiConsumer<CacheErrorHandler, RuntimeException> onFailure) {
+    use.call()
+        .write(holder -> {
+          try {
+            write.accept(holder);
+          } catch (RuntimeException e) {
+            onFailure.accept(use.call().errors.get(), e);
+          }
+        });
   }
 }

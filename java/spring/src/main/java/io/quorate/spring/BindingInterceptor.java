@@ -2,14 +2,13 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.client.SharedCache;
+import io.quorate.client.CacheMoment;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -34,14 +33,16 @@ import org.springframework.expression.EvaluationException;
 /// in a thread-local variable.
 @SuppressWarnings("serial")
 final class BindingInterceptor extends CacheInterceptor {
-  private static final ThreadLocal<@Nullable AnnotatedCall> CALL = new ThreadLocal<>();
-  private static final ThreadLocal<AnnotatedCall.@Nullable Use> USE = new ThreadLocal<>();
+  static final String RESULT = "#result";
 
-  private final Map<Method, Boolean> isAsync = new ConcurrentHashMap<>();
+  private static final ThreadLocal<AnnotatedCall.@Nullable Use> USE = new ThreadLocal<>();
 
   /// Replaces Spring's own cache interceptor with a [BindingInterceptor]. If the application has
   /// defined a subclass of Spring's interceptor, that is left in place.
   static final class Installer implements BeanPostProcessor, BeanFactoryAware, PriorityOrdered {
+    /// Tells the transaction managers the present moment, once the cache manager exists.
+    volatile Supplier<CacheMoment> clock = () -> CacheMoment.UNKNOWN;
+
     private @Nullable BeanFactory beans;
 
     @Override
@@ -57,7 +58,7 @@ final class BindingInterceptor extends CacheInterceptor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
       if (CacheTransaction.IS_POSSIBLE) {
-        ThreadTransactions.listenTo(bean);
+        ThreadTransactions.listenTo(bean, () -> clock.get());
       }
       return bean.getClass() == CacheInterceptor.class && beans != null
           ? new BindingInterceptor((CacheInterceptor) bean, beans)
@@ -81,46 +82,62 @@ final class BindingInterceptor extends CacheInterceptor {
   @Override
   protected @Nullable Object execute(
       CacheOperationInvoker invoker, Object target, Method method, Object[] arguments) {
-    boolean mayBlock = !isAsync.computeIfAbsent(method, BindingInterceptor::returnsLater);
-    var call = new AnnotatedCall(mayBlock, this::getErrorHandler);
-    CacheOperationInvoker changing =
-        () -> {
-          var bean = AopProxyUtils.ultimateTargetClass(target);
-          var keys = keysOf(bean, target, method, arguments);
-          return new SourceChange(call, keys, this::getErrorHandler).invoke(invoker, method, bean);
-        };
-    return call.delayed(with(CALL, call, () -> super.execute(changing, target, method, arguments)));
+    var call =
+        new AnnotatedCall(each -> keysOf(each, target, method, arguments), this::getErrorHandler);
+    return call.run(method, invoker, holding -> super.execute(holding, target, method, arguments));
   }
 
-  /// Returns the cache keys that a method's annotations evict or put.
-  private List<SourceChange.Key> keysOf(
-      Class<?> bean, Object target, Method method, Object[] arguments) {
+  /// Returns the cache keys that a method's annotations evict or put. Whole caches come first,
+  /// because their holds spare those of single keys.
+  private List<AnnotatedCall.Key> keysOf(
+      AnnotatedCall call, Object target, Method method, Object[] arguments) {
+    var bean = AopProxyUtils.ultimateTargetClass(target);
     var all = requireNonNull(getCacheOperationSource()).getCacheOperations(method, bean);
-    return requireNonNull(all).stream()
+    return Objects.requireNonNullElse(all, List.<CacheOperation>of()).stream()
         .filter(each -> !(each instanceof CacheableOperation))
         .map(each -> getCacheOperationMetadata(each, method, bean))
-        .flatMap(each -> new EarlyContext(each, arguments, target).keys().stream())
+        .flatMap(each -> new EarlyContext(each, arguments, target).keys(call).stream())
+        .sorted(Comparator.comparing(key -> key.text() != null))
         .toList();
   }
 
   /// Evaluates the key and the condition of a cache annotation before the method has run, when it
   /// has no result yet.
   private final class EarlyContext extends CacheOperationContext {
-    private static final String RESULT = "#result";
 
     EarlyContext(CacheOperationMetadata metadata, Object[] arguments, Object target) {
       super(metadata, arguments, target);
     }
 
-    List<SourceChange.Key> keys() {
-      var keys = new ArrayList<SourceChange.Key>();
+    List<AnnotatedCall.Key> keys(AnnotatedCall call) {
+      var keys = new ArrayList<AnnotatedCall.Key>();
       for (var each : getCaches()) {
-        if (each.getNativeCache() instanceof SharedCache<?> shared && mayApply()) {
-          boolean isPut = getOperation() instanceof CachePutOperation;
-          keys.add(new SourceChange.Key(each, shared, key(), isPut));
+        var cache = call.cacheBehind(each);
+        if (cache != null && mayApply()) {
+          boolean isClear =
+              getOperation() instanceof CacheEvictOperation evict && evict.isCacheWide();
+          var key = isClear ? null : key();
+          try {
+            var text = key == null ? null : KeyTexts.of(key);
+            keys.add(
+                new AnnotatedCall.Key(
+                    cache, text, key == null && !isClear, e -> onFailure(e, each, key)));
+          } catch (IllegalArgumentException e) {
+            // The key is refused, so the cache has no value for it.
+          }
         }
       }
       return keys;
+    }
+
+    private void onFailure(RuntimeException e, Cache cache, @Nullable Object key) {
+      if (key == null) {
+        getErrorHandler().handleCacheClearError(e, cache);
+      } else if (getOperation() instanceof CachePutOperation) {
+        getErrorHandler().handleCachePutError(e, cache, key, null);
+      } else {
+        getErrorHandler().handleCacheEvictError(e, cache, key);
+      }
     }
 
     private boolean mayApply() {
@@ -133,29 +150,20 @@ final class BindingInterceptor extends CacheInterceptor {
       }
     }
 
-    /// Returns the cache key that the annotation affects. Returns null if it affects all keys, or
-    /// if its key is known only after the method has run.
+    /// Returns the annotation's key, or null if it is known only after the method has run.
     private @Nullable Object key() {
-      var operation = getOperation();
-      boolean isClear = operation instanceof CacheEvictOperation evict && evict.isCacheWide();
       try {
-        return isClear || operation.getKey().contains(RESULT) ? null : generateKey(null);
+        return getOperation().getKey().contains(RESULT) ? null : generateKey(null);
       } catch (RuntimeException e) {
         return null; // Spring evaluates the key again later, and reports any error then
       }
     }
   }
 
-  private static boolean returnsLater(Method method) {
-    return method.getReturnType() == CompletableFuture.class
-        || Publishers.adapterOf(method.getReturnType()) != null
-        || Publishers.isSuspending(method);
-  }
-
   @Override
   protected Collection<? extends Cache> getCaches(
       CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
-    var call = CALL.get();
+    var call = AnnotatedCall.running().findFirst().orElse(null);
     if (call == null) {
       return super.getCaches(context, resolver);
     }

@@ -1,81 +1,71 @@
 package io.quorate.spring;
 
-import io.quorate.client.AsyncClient;
 import io.quorate.client.CacheLookup;
 import io.quorate.client.SharedCache;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
-import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.Cache.ValueWrapper;
 
-/// Spring's view of a [SharedCache].
+/// Spring's view of an [OpenCache].
 ///
 /// Spring calls `put` both to store a value that it has loaded after a miss, and to replace a value
 /// with a new one. Only a replacement may overwrite an eviction. An [AnnotationHandle] knows which
 /// of the two cases applies. A [ManualHandle] cannot know, and behaves in a way that is correct for
 /// both.
-///
-/// Within a transaction, no value is stored, because the value may be rolled back, or may come from
-/// a database snapshot that is older than the cache miss. A put becomes an eviction, and a
-/// `putIfAbsent` waits for the commit.
 abstract sealed class CacheHandle implements Cache permits AnnotationHandle, ManualHandle {
-  final SharedCache<ValueWrapper> cache;
-  final AsyncClient threads;
+  final OpenCache cache;
 
-  CacheHandle(SharedCache<ValueWrapper> cache, AsyncClient threads) {
+  CacheHandle(OpenCache cache) {
     this.cache = cache;
-    this.threads = threads;
   }
 
-  /// The caller's transaction; null if it has none.
-  abstract @Nullable CacheTransaction transaction();
+  /// The name of the calling method, for the log.
+  abstract String caller();
 
-  /// Whether every put through this handle is the result of a load, and never a replacement.
-  abstract boolean isLoad();
-
-  /// Whether the caller's value may be stored in the shared cache, where other instances can read
-  /// it. That requires the value to be committed.
-  abstract boolean mayStore();
-
-  /// Returns the action that stores the value of a put, for use if [#mayStore] allows it. If a
-  /// cache miss of the same key preceded the put, this method uses up the record of that miss.
-  abstract Runnable storing(String key, ValueWrapper value);
-
-  /// Runs a cache write, either immediately or at the latest before the caller gets its result.
-  ///
-  /// @param onFailure passes a failure to the application's handler
-  abstract void write(Runnable write, BiConsumer<CacheErrorHandler, RuntimeException> onFailure);
+  abstract CacheTransaction transaction();
 
   /// Whether the caller can use a cached value.
   abstract boolean accepts(ValueWrapper found);
 
-  abstract ValueWrapper wrap(@Nullable Object value);
+  abstract TypedValue wrap(@Nullable Object value);
 
   /// Records a cache miss, so that a put that follows can be matched with it.
   ///
-  /// @param lookup the lookup that missed; null within a transaction, or if the lookup has thrown
-  ///   an exception, which an error handler may turn into a miss
+  /// @param lookup the lookup that missed; null if it has thrown an exception, which an error
+  ///   handler may turn into a miss
   /// @param isAsync whether the put may come from any thread
-  abstract void onMiss(String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync);
+  abstract void onMiss(
+      String key,
+      @Nullable CacheLookup<ValueWrapper> lookup,
+      CacheTransaction transaction,
+      boolean isAsync);
+
+  /// Whether the value of a loader that has just returned may be stored.
+  abstract boolean mayStore();
+
+  /// Removes the evictions that must precede a lookup, for the caller to make them.
+  abstract List<Runnable> takeEarlyWrites();
 
   @Override
   public String getName() {
-    return cache.name();
+    return cache.shared.name();
   }
 
   @Override
   public SharedCache<ValueWrapper> getNativeCache() {
-    return cache;
+    return cache.shared;
   }
 
   @Override
   public @Nullable ValueWrapper get(Object key) {
-    return lookUp(KeyTexts.of(key), false, transaction());
+    return lookup(key, false).get().orElse(null);
   }
 
   @Override
@@ -87,158 +77,120 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
           "cache \"%s\" has a %s for this key, not a %s"
               .formatted(getName(), value.getClass().getName(), type.getName()));
     }
-    return cast(value, type);
+    return cast(value);
   }
 
   @Override
-  public CompletableFuture<?> retrieve(Object key) {
-    var text = KeyTexts.of(key);
+  public @Nullable CompletableFuture<?> retrieve(Object key) {
+    var lookup = lookup(key, true);
+    return cache.threads.call(client -> lookup.get()).thenApply(found -> found.orElse(null));
+  }
+
+  /// Prepares a lookup on the caller's thread. Any thread can then run it.
+  private Supplier<Optional<ValueWrapper>> lookup(Object key, boolean isAsync) {
+    var text = cache.textOf(key, caller());
+    if (text == null) {
+      return Optional::empty;
+    }
     var transaction = transaction();
-    return threads
-        .call(client -> Optional.ofNullable(lookUp(text, true, transaction)))
-        .thenApply(found -> found.orElse(null));
+    var early = takeEarlyWrites();
+    return () -> {
+      CacheLookup<ValueWrapper> lookup = null;
+      Optional<ValueWrapper> value = Optional.empty();
+      try {
+        CacheTransaction.runAll(early);
+        lookup = transaction.dated(cache.shared.lookup(text));
+        value = hit(text, lookup, transaction);
+        return value;
+      } finally {
+        if (value.isEmpty()) {
+          onMiss(text, lookup, transaction, isAsync);
+        }
+      }
+    };
   }
 
-  private @Nullable ValueWrapper lookUp(
-      String key, boolean isAsync, @Nullable CacheTransaction transaction) {
-    CacheLookup<ValueWrapper> lookup;
-    try {
-      lookup = cache.lookup(key);
-    } catch (RuntimeException e) {
-      onMiss(key, null, isAsync);
-      throw e;
-    }
-    var value = hit(key, lookup, transaction);
-    if (value == null) {
-      onMiss(key, transaction == null ? lookup : null, isAsync);
-    }
-    return value;
+  private Optional<ValueWrapper> hit(
+      String key, CacheLookup<ValueWrapper> lookup, CacheTransaction transaction) {
+    return lookup.value().filter(found -> accepts(found) && !transaction.covers(cache, key));
   }
 
-  private @Nullable ValueWrapper hit(
-      String key, CacheLookup<ValueWrapper> lookup, @Nullable CacheTransaction transaction) {
-    boolean isChanged = transaction != null && transaction.covers(cache, key);
-    return isChanged ? null : lookup.value().filter(this::accepts).orElse(null);
-  }
-
+  /// Stores a value at once, also within a transaction, so that only one caller is the first.
+  ///
+  /// @throws IllegalArgumentException if the key or the value is refused, because each caller would
+  ///   otherwise be the first
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
     var text = KeyTexts.of(key);
-    var wrapped = wrap(value);
     var transaction = transaction();
-    if (transaction == null) {
-      return cache.putIfAbsent(text, wrapped).orElse(null);
+    var holder =
+        Stream.concat(
+                Stream.of(transaction), AnnotatedCall.running().flatMap(AnnotatedCall::holders))
+            .filter(each -> each.covers(cache, text))
+            .findFirst();
+    if (holder.isPresent()) {
+      // The caller holds the key itself, so it cannot wait for the end of that change.
+      var pending = holder.get().pending(cache, text);
+      if (pending == null) {
+        holder.get().put(cache, text, wrap(value), caller());
+      }
+      return pending;
     }
-    var lookup = cache.lookup(text);
-    var found = hit(text, lookup, transaction);
-    return found != null
-        ? found
-        : transaction.add(cache, text, wrapped, () -> lookup.store(wrapped));
-  }
-
-  @Override
-  public void put(Object key, @Nullable Object value) {
-    var text = KeyTexts.of(key);
-    var store = storing(text, wrap(value));
-    if (mayStore() || !isLoad()) {
-      write(
-          mayStore()
-              ? () -> unlessRefused(store)
-              : () -> CacheTransaction.evict(transaction(), cache, text),
-          (handler, e) -> handler.handleCachePutError(e, this, key, value));
+    var present = cache.shared.putIfAbsent(text, wrap(value));
+    if (present.isEmpty()) {
+      transaction.evictAfterRollback(cache, text);
     }
-  }
-
-  @Override
-  public void evict(Object key) {
-    var text = KeyTexts.of(key);
-    write(
-        () -> CacheTransaction.evict(transaction(), cache, text),
-        (handler, e) -> handler.handleCacheEvictError(e, this, key));
-  }
-
-  @Override
-  public void clear() {
-    write(
-        () -> CacheTransaction.evict(transaction(), cache, null),
-        (handler, e) -> handler.handleCacheClearError(e, this));
+    return present.orElse(null);
   }
 
   @Override
   public <T> @Nullable T get(Object key, Callable<T> loader) {
-    var found =
-        getLoadingOnce(
-            KeyTexts.of(key),
-            transaction(),
-            () -> {
-              try {
-                return wrap(loader.call());
-              } catch (Exception e) {
-                throw new ValueRetrievalException(key, loader, e);
-              }
-            });
-    return cast(found.get(), null);
+    Supplier<@Nullable Object> load =
+        () -> {
+          try {
+            return loader.call();
+          } catch (Exception e) {
+            throw new ValueRetrievalException(key, loader, e);
+          }
+        };
+    return cast(getLoadingOnce(cache.textOf(key, caller()), transaction(), load).get());
   }
 
   @Override
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-    var text = KeyTexts.of(key);
+    var text = cache.textOf(key, caller());
     var transaction = transaction();
-    return threads
-        .call(client -> getLoadingOnce(text, transaction, () -> wrap(loader.get().join())))
-        .thenApply(found -> cast(found.get(), null));
+    return cache
+        .threads
+        .call(client -> getLoadingOnce(text, transaction, () -> loader.get().join()))
+        .thenApply(found -> cast(found.get()));
   }
 
   private ValueWrapper getLoadingOnce(
-      String key, @Nullable CacheTransaction transaction, Supplier<ValueWrapper> loader) {
-    if (transaction != null) {
-      var found = hit(key, cache.lookup(key), transaction);
-      return found != null ? found : loader.get();
+      @Nullable String key, CacheTransaction transaction, Supplier<@Nullable Object> loader) {
+    if (key == null) {
+      return wrap(loader.get());
     }
-    var loaded = new AtomicReference<@Nullable ValueWrapper>();
-    Supplier<ValueWrapper> load =
-        () -> {
-          var value = loader.get();
-          loaded.set(value);
-          if (!mayStore()) {
-            throw new RefusedValueException("its transaction has not committed");
-          }
-          return value;
-        };
-    try {
-      var found = cache.getLoadingOnce(key, text -> load.get());
-      if (loaded.get() != null || accepts(found)) {
-        return found;
-      }
-      // The cached value has an unusable type, because another version of the application stored
-      // it. So the value is loaded again.
-      var lookup = cache.lookup(key);
-      var value = load.get();
-      lookup.store(value);
-      return value;
-    } catch (RefusedValueException e) {
-      var value = loaded.get();
-      if (value == null) {
-        // no value was loaded, so the exception came from the loader itself, which has used another
-        // cache
-        throw e;
-      }
-      return value;
-    }
+    Function<CacheLookup<ValueWrapper>, ValueWrapper> valueOrLoad =
+        lookup ->
+            hit(key, lookup, transaction)
+                .orElseGet(() -> {
+                  var value = wrap(loader.get());
+                  var encoded = mayStore() ? cache.encoded(value, caller()) : null;
+                  if (encoded != null) {
+                    transaction.load(cache, key, transaction.dated(lookup), encoded);
+                  }
+                  return value;
+                });
+    // Nobody waits for the load of a transaction, because its value is stored only much later.
+    return transaction.isAbsent()
+        ? cache.shared.lookupInTurn(key, valueOrLoad)
+        : valueOrLoad.apply(cache.shared.lookup(key));
   }
 
-  /// Runs a cache write, and ignores the failure if the codec refuses the value. Such a value is
-  /// simply not cached, and the codec has logged why.
-  private static void unlessRefused(Runnable write) {
-    try {
-      write.run();
-    } catch (RefusedValueException e) {
-      // The refused value is not cached, so the next call loads it again.
-    }
-  }
-
-  @SuppressWarnings("unchecked") // Spring's interface leaves the type of a value to its caller
-  private static <T> @Nullable T cast(@Nullable Object value, @Nullable Class<T> type) {
-    return type == null ? (T) value : type.cast(value);
+  // Spring's interface leaves the type of a value to its caller.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+  private static <T> @Nullable T cast(@Nullable Object value) {
+    return (T) value;
   }
 }

@@ -7,17 +7,23 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
 import io.quorate.client.CacheStatistics;
 import io.quorate.client.SharedCache;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
 /// Shows the [CacheStatistics] of a cache as Micrometer's usual meters for caches, and some more.
 final class CacheMeters extends CacheMeterBinder<SharedCache<?>> {
   private final SharedCache<?> cache;
+  private final LongAdder refusals;
 
   /// Creates the meters of a cache, with the tags that Spring Boot gives other caches, because
   /// Prometheus requires the same tags for all meters of one name.
-  CacheMeters(SharedCache<?> cache) {
-    super(cache, cache.name(), Tags.of("cache.manager", "quorate", "name", cache.name()));
-    this.cache = cache;
+  CacheMeters(OpenCache open) {
+    super(
+        open.shared,
+        open.shared.name(),
+        Tags.of("cache.manager", "quorate", "name", open.shared.name()));
+    this.cache = open.shared;
+    this.refusals = open.refusals;
   }
 
   @Override
@@ -57,7 +63,10 @@ final class CacheMeters extends CacheMeterBinder<SharedCache<?>> {
             + " first",
         CacheStatistics::rejectedLoads);
     count(
-        registry, "failures", "Failed operations and unreadable values", CacheStatistics::failures);
+        registry,
+        "failures",
+        "Failed operations, unreadable values, and refused keys and values",
+        each -> each.failures() + refusals.sum());
     Gauge.builder(
             "quorate.cache.local.size", cache, each -> (double) each.statistics().localBytes())
         .description("The size of the local copies")

@@ -24,9 +24,8 @@ import org.springframework.util.unit.DataSize;
  * @param maxLocalSize Limit of the local copies of each cache.
  * @param lookupTimeout Longest time that a lookup waits for the cluster.
  * @param loadWait Longest time that a method with sync = true waits for the load of another caller.
- * @param changeTimeout Time after which the keys of an open change are cached again, because its
- *     instance has probably died. By default there is none. A change that takes longer can leave an
- *     old value in the cache.
+ * @param changeTimeout Time for which the keys that a dead instance was changing stay uncached,
+ *     after its lease. The default is the time to live, and -1 means for ever.
  * @param failWhenUnavailable Whether a lookup throws if it cannot keep its level. Otherwise it is a
  *     miss.
  * @param caches Settings of single caches, by name.
@@ -96,7 +95,8 @@ public record CacheProperties(
     set("lookup-timeout", lookupTimeout, () -> builder.lookupTimeout(lookupTimeout));
     set("load-wait", loadWait, () -> builder.loadWait(loadWait));
     if (changeTimeout != null) {
-      set("change-timeout", changeTimeout, () -> builder.changeTimeout(changeTimeout));
+      var time = changeTimeout.isNegative() ? ChronoUnit.FOREVER.getDuration() : changeTimeout;
+      set("change-timeout", changeTimeout, () -> builder.changeTimeout(time));
     }
     if (Objects.requireNonNullElse(own.failWhenUnavailable, failWhenUnavailable)) {
       builder.failingWhenUnavailable();

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
@@ -94,6 +95,15 @@ final class CachedTypes implements BeanPostProcessor {
       return;
     }
     for (var operation : operations) {
+      if (operation.getKey().contains(BindingInterceptor.RESULT)) {
+        LogFactory.getLog(QuorateCacheManager.class)
+            .warn(
+                ("%s clears the caches %s whenever its caller has no transaction, because its key"
+                     + " is known only from its result. Take the key from an argument, or call the"
+                     + " method within a transaction")
+                    .formatted(
+                        ClassUtils.getQualifiedMethodName(method), operation.getCacheNames()));
+      }
       for (var cache : operation.getCacheNames()) {
         if (operation instanceof CacheEvictOperation) {
           of(cache);

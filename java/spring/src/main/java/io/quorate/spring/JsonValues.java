@@ -8,13 +8,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.core.ResolvableType;
@@ -24,10 +22,6 @@ import org.springframework.core.ResolvableType;
 /// this cache. Each value is read back before it is stored, so a hit equals what was loaded.
 final class JsonValues implements Codec<ValueWrapper> {
   private static final String SHAPE = " #";
-  private static final String ADVICE =
-      "Return records or other classes that Jackson can read, and give each interface among them"
-          + " @JsonTypeInfo";
-  private static final int MAX_REPORTS = 100;
 
   /// The simple types that any cache may hold, even if no annotated method declares them.
   private static final Map<String, ResolvableType> PLAIN =
@@ -48,10 +42,6 @@ final class JsonValues implements Codec<ValueWrapper> {
   private final Json json;
   private final Map<ResolvableType, String> shapes = new ConcurrentHashMap<>();
 
-  /// The kinds of refused values that have been logged already, so that each kind is logged only
-  /// once.
-  private final Set<String> reported = ConcurrentHashMap.newKeySet();
-
   JsonValues(String cache, Map<String, ResolvableType> declared, Json json) {
     this.cache = cache;
     this.declared = declared;
@@ -62,35 +52,31 @@ final class JsonValues implements Codec<ValueWrapper> {
   public byte[] encode(ValueWrapper wrapper) {
     var value = Objects.requireNonNull(wrapper.get());
     var type = typeOf(value, wrapper instanceof TypedValue typed ? typed.type() : null);
+    var lazy = ValueComparison.lazyPartOf(value);
+    if (lazy != null) {
+      throw refusal(value, "it has a lazy part of Hibernate, " + lazy);
+    }
     byte[] text;
     Object copy;
     try {
       text = json.write(value, type.getType());
       copy = json.read(text, 0, type.getType());
     } catch (RuntimeException e) {
-      throw new IllegalArgumentException(
-          ("cache \"%s\" cannot keep a %s as JSON: %s. %s, or define a bean of the type"
-                  + " CacheCodecs")
-              .formatted(cache, value.getClass().getName(), e.getMessage(), ADVICE),
-          e);
+      throw refusal(value, e.getMessage());
     }
     var difference = ValueComparison.differenceOf(value, copy);
     if (difference != null) {
-      throw refusal(type, difference);
+      throw refusal(value, "at a hit, " + type.toClass().getSimpleName() + difference);
     }
     var head = (type + shapeOf(type) + "\n").getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(head.length + text.length).put(head).put(text).array();
   }
 
-  private RefusedValueException refusal(ResolvableType type, String difference) {
-    var message =
-        ("cache \"%s\" refuses a value, because at a hit %s%s. Let Jackson write and read it as it"
-                + " is, return a class without it, or define a bean of the type CacheCodecs")
-            .formatted(cache, type.toClass().getSimpleName(), difference);
-    if (reported.size() < MAX_REPORTS && reported.add(message.replaceAll("\\d+", ""))) {
-      LogFactory.getLog(QuorateCacheManager.class).warn(message);
-    }
-    return new RefusedValueException(message);
+  private static IllegalArgumentException refusal(Object value, @Nullable String reason) {
+    return new IllegalArgumentException(
+        ("a %s cannot be kept as JSON: %s. Return a class without that part, give each interface"
+                + " @JsonTypeInfo, or define a bean of the type CacheCodecs")
+            .formatted(value.getClass().getName(), reason));
   }
 
   private String shapeOf(ResolvableType type) {

@@ -1,18 +1,19 @@
 package io.quorate.spring;
 
-import io.quorate.client.AsyncClient;
 import io.quorate.client.CacheLookup;
-import io.quorate.client.SharedCache;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.support.NullValue;
 
 /// The view of a cache that the application calls directly instead of through annotations, and may
-/// keep. A put that follows a miss on the same thread may be the result of a load, or a
-/// replacement. Any other put is a replacement.
+/// keep. A cache has only one, so that a put finds its miss. A put that follows a miss on the same
+/// thread may be the result of a load, or a replacement. Any other put is a replacement.
 final class ManualHandle extends CacheHandle {
   /// The maximum number of cache misses that are remembered. A limit is needed, because an
   /// application need not put anything after a miss.
@@ -32,7 +33,9 @@ final class ManualHandle extends CacheHandle {
   ///
   /// @param lookup the lookup that missed, or null if the lookup threw an exception or has been
   ///   forgotten
-  private record Miss(@Nullable CacheLookup<ValueWrapper> lookup) {}
+  /// @param transaction the transaction of the lookup; null if it had none
+  private record Miss(
+      @Nullable CacheLookup<ValueWrapper> lookup, @Nullable CacheTransaction transaction) {}
 
   private final Map<Load, Miss> misses = new LinkedHashMap<>();
 
@@ -40,12 +43,17 @@ final class ManualHandle extends CacheHandle {
   /// reached.
   private final BitSet forgotten = new BitSet(0);
 
-  ManualHandle(SharedCache<ValueWrapper> cache, AsyncClient threads) {
-    super(cache, threads);
+  ManualHandle(OpenCache cache) {
+    super(cache);
   }
 
   @Override
-  @Nullable CacheTransaction transaction() {
+  String caller() {
+    return "a direct call";
+  }
+
+  @Override
+  CacheTransaction transaction() {
     return CacheTransaction.current();
   }
 
@@ -55,8 +63,8 @@ final class ManualHandle extends CacheHandle {
   }
 
   @Override
-  ValueWrapper wrap(@Nullable Object value) {
-    return new TypedValue(value, null);
+  TypedValue wrap(@Nullable Object value) {
+    return new TypedValue(value instanceof NullValue ? null : value, null);
   }
 
   @SuppressWarnings("deprecation") // threadId() needs Java 19
@@ -68,8 +76,13 @@ final class ManualHandle extends CacheHandle {
   /// load may have begun right after the first miss.
   @Override
   synchronized void onMiss(
-      String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync) {
-    misses.putIfAbsent(new Load(key, isAsync ? ANY_THREAD : thisThread()), new Miss(lookup));
+      String key,
+      @Nullable CacheLookup<ValueWrapper> lookup,
+      CacheTransaction transaction,
+      boolean isAsync) {
+    misses.putIfAbsent(
+        new Load(key, isAsync ? ANY_THREAD : thisThread()),
+        new Miss(lookup, transaction.isAbsent() ? null : transaction));
     if (misses.size() > MAX_MISSES) {
       var oldest = misses.keySet().iterator().next();
       misses.remove(oldest);
@@ -82,31 +95,50 @@ final class ManualHandle extends CacheHandle {
     var async = new Load(key, ANY_THREAD);
     var miss = misses.containsKey(own) ? misses.remove(own) : misses.remove(async);
     boolean isForgotten = forgotten.get(own.bit()) || forgotten.get(async.bit());
-    return miss == null && isForgotten ? new Miss(null) : miss;
-  }
-
-  @Override
-  boolean isLoad() {
-    return false;
+    return miss == null && isForgotten ? new Miss(null, null) : miss;
   }
 
   @Override
   boolean mayStore() {
-    return transaction() == null;
+    return true;
   }
 
   @Override
-  Runnable storing(String key, ValueWrapper value) {
-    var miss = takeMiss(key);
-    if (miss == null) {
-      return () -> cache.put(key, value);
+  List<Runnable> takeEarlyWrites() {
+    return List.of();
+  }
+
+  @Override
+  public void put(Object key, @Nullable Object value) {
+    var text = cache.textOf(key, caller());
+    if (text == null) {
+      return;
     }
-    var lookup = miss.lookup;
-    return lookup == null ? () -> cache.evict(key) : () -> lookup.storeOrEvict(value);
+    var transaction = transaction();
+    var miss = takeMiss(text);
+    var lookup = miss == null ? null : miss.lookup;
+    var present = transaction.isAbsent() ? null : transaction;
+    if (miss != null && (lookup == null || !Objects.equals(miss.transaction, present))) {
+      transaction.evict(cache, text); // nothing shows how old a loaded value would be
+    } else if (present != null) {
+      present.put(cache, text, wrap(value), caller());
+    } else {
+      Consumer<ValueWrapper> write =
+          lookup != null ? lookup::storeOrEvict : encoded -> cache.shared.put(text, encoded);
+      cache.replace(text, wrap(value), caller(), write);
+    }
   }
 
   @Override
-  void write(Runnable write, BiConsumer<CacheErrorHandler, RuntimeException> onFailure) {
-    write.run();
+  public void evict(Object key) {
+    var text = cache.textOf(key, caller());
+    if (text != null) {
+      transaction().evict(cache, text);
+    }
+  }
+
+  @Override
+  public void clear() {
+    transaction().evict(cache, null);
   }
 }

@@ -23,7 +23,9 @@ record NullableValues(Codec<ValueWrapper> codec) implements Codec<ValueWrapper> 
 
   @Override
   public byte[] encode(ValueWrapper wrapper) {
-    if (wrapper.get() == null) {
+    if (wrapper instanceof TypedValue typed && typed.bytes() != null) {
+      return typed.bytes();
+    } else if (wrapper.get() == null) {
       return new byte[0];
     }
     var bytes = codec.encode(wrapper);

@@ -1,18 +1,13 @@
 package io.quorate.spring;
 
 import java.lang.reflect.Method;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -38,26 +33,13 @@ final class Publishers {
         && method.getParameterTypes()[count - 1].getName().equals("kotlin.coroutines.Continuation");
   }
 
-  /// Wraps a publisher in one of the same kind that terminates only after the supplied future has
-  /// completed.
-  ///
-  /// @param onTransaction receives the transaction of each subscriber that has one
-  static Object delayed(
-      Object publisher,
-      Consumer<CacheTransaction> onTransaction,
-      Supplier<CompletableFuture<?>> future) {
-    var adapter = adapterOf(publisher.getClass());
-    return adapter == null
-        ? publisher
-        : WithReactor.delayed(adapter, publisher, onTransaction, future);
+  static boolean isOfReactor(Class<?> type) {
+    return type.getName().startsWith("reactor.core.publisher.");
   }
 
   /// The code that needs Reactor. It is a separate class so that the JVM loads it only if a
   /// reactive adapter exists, and Reactor is therefore present.
   static final class WithReactor {
-    /// How long cache keys stay evicted after a subscription is cancelled. A database statement
-    /// that was sent before the cancellation may still be committed.
-    private static final Duration AFTER_CANCELLATION = Duration.ofSeconds(10);
 
     private WithReactor() {}
 
@@ -65,42 +47,29 @@ final class Publishers {
       return Mono.<Void>fromRunnable(work).subscribeOn(Schedulers.boundedElastic());
     }
 
-    /// Wraps a publisher in one of the same kind that keeps the method's cache keys evicted for as
-    /// long as it runs.
-    static Object evicting(
+    /// Wraps a publisher in one of the same kind, which holds the method's keys during each
+    /// subscription, and terminates only after the cache writes.
+    ///
+    /// @param runs gets the subscriber's transaction, if it has one
+    static Object following(
         ReactiveAdapter adapter,
         Object publisher,
-        Supplier<CacheTransaction> changes,
-        Consumer<CacheTransaction> evictions) {
-      var source = adapter.<Object>toPublisher(publisher);
-      var begin = Mono.fromSupplier(changes);
-      Function<CacheTransaction, Mono<Void>> evict = each -> blocking(() -> evictions.accept(each));
-      Function<CacheTransaction, Mono<Void>> end = each -> blocking(() -> each.end(false));
-      BiFunction<CacheTransaction, Throwable, Mono<Void>> fail = (each, e) -> end.apply(each);
-      Function<CacheTransaction, Mono<Void>> cancel =
-          each -> Mono.delay(AFTER_CANCELLATION).then(end.apply(each));
-      return adapter.fromPublisher(
-          adapter.isMultiValue()
-              ? Flux.usingWhen(begin, each -> evict.apply(each).thenMany(source), end, fail, cancel)
-              : Mono.usingWhen(
-                  begin, each -> evict.apply(each).then(Mono.from(source)), end, fail, cancel));
-    }
-
-    static Object delayed(
-        ReactiveAdapter adapter,
-        Object publisher,
-        Consumer<CacheTransaction> onTransaction,
-        Supplier<CompletableFuture<?>> future) {
-      Mono<CacheTransaction> begin =
-          CacheTransaction.IS_POSSIBLE
-              ? ReactiveTransactions.current().doOnNext(onTransaction)
-              : Mono.empty();
-      Mono<Object> end = Mono.defer(() -> Mono.fromFuture(future.get(), true)).then(Mono.empty());
-      var source = adapter.<Object>toPublisher(publisher);
-      return adapter.fromPublisher(
-          adapter.isMultiValue()
-              ? begin.thenMany(source).concatWith(end)
-              : begin.then(Mono.from(source)).delayUntil(value -> end).switchIfEmpty(end));
+        Function<Optional<CacheTransaction>, AnnotatedCall.Run> runs) {
+      Mono<CacheTransaction> reactive =
+          CacheTransaction.IS_POSSIBLE ? ReactiveTransactions.current() : Mono.empty();
+      var all =
+          reactive
+              .singleOptional()
+              .flatMapMany(transaction -> {
+                var run = runs.apply(transaction);
+                Mono<Object> end = blocking(() -> run.end(null)).then(Mono.empty());
+                return blocking(() -> run.hold(transaction.isEmpty()))
+                    .thenMany(adapter.<Object>toPublisher(publisher))
+                    .onErrorResume(e -> blocking(() -> run.end(e)).then(Mono.error(e)))
+                    .concatWith(end)
+                    .doOnCancel(() -> Mono.delay(run.afterCancellation()).then(end).subscribe());
+              });
+      return adapter.fromPublisher(adapter.isMultiValue() ? all : all.singleOrEmpty());
     }
   }
 }

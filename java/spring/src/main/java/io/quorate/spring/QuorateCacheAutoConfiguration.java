@@ -53,12 +53,24 @@ public final class QuorateCacheAutoConfiguration {
       CacheProperties properties,
       CachedTypes types,
       ObjectProvider<CacheCodecs> codecs,
+      BindingInterceptor.Installer installer,
       LastToClose last) {
     var manager =
         new QuorateCacheManager(
             client, properties, types, codecs.getIfAvailable(() -> cache -> null));
+    installer.clock = manager::now;
     last.add(manager::closeCaches);
     return manager;
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(
+      name = {"jakarta.servlet.Filter", "org.springframework.transaction.TransactionManager"})
+  static final class Requests {
+    @Bean
+    RequestStartFilter quorateRequestStartFilter(QuorateCacheManager manager) {
+      return new RequestStartFilter(manager);
+    }
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.client.CacheMoment;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SharedCache;
 import java.util.ArrayList;
@@ -11,15 +12,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.cache.Cache;
-import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.CacheManager;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
 
 /// Spring's `CacheManager` for [shared caches][SharedCache]. It creates a cache for any name.
 ///
-/// A `put` that follows a miss of the same key, on the same `Cache` object and thread, may be the
-/// result of a load. It becomes an eviction if the key was evicted or replaced meanwhile.
+/// A `put` that follows a miss of the same key, on the same thread, may be the result of a load. It
+/// becomes an eviction if the key was evicted or replaced meanwhile.
 ///
 /// With several caches on one method, a loaded value is stored only in those in which the lookup
 /// was a miss. For a future or a publisher, Spring asks only the first cache. If a write to one
@@ -30,8 +30,8 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
   private final CachedTypes types;
   private final CacheCodecs codecs;
   private final SingletonSupplier<Json> json = SingletonSupplier.of(Json::find);
-  private final Map<String, SharedCache<ValueWrapper>> caches = new ConcurrentHashMap<>();
-  private final List<Consumer<SharedCache<?>>> observers = new ArrayList<>();
+  private final Map<String, ManualHandle> caches = new ConcurrentHashMap<>();
+  private final List<Consumer<OpenCache>> observers = new ArrayList<>();
 
   QuorateCacheManager(
       QuorateClient client, CacheProperties properties, CachedTypes types, CacheCodecs codecs) {
@@ -51,13 +51,19 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
   @Override
   public Cache getCache(String name) {
     var known = caches.get(name);
-    var cache = known != null ? known : open(name);
+    var manual = known != null ? known : open(name);
     var use = BindingInterceptor.currentUse();
-    if (use == null) {
-      return new ManualHandle(cache, client.async());
-    }
-    use.call().onHandleCreated();
-    return new AnnotationHandle(cache, client.async(), use, types.returnedBy(use, name));
+    return use == null
+        ? manual
+        : new AnnotationHandle(manual.cache, use, types.returnedBy(use, name));
+  }
+
+  /// The present moment for all caches, which share one client.
+  CacheMoment now() {
+    return caches.values().stream()
+        .findAny()
+        .map(each -> each.cache.shared.now())
+        .orElse(CacheMoment.UNKNOWN);
   }
 
   /// Returns the names of the caches that annotations or properties mention, and of all caches that
@@ -70,17 +76,18 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
     return List.copyOf(names);
   }
 
-  private synchronized SharedCache<ValueWrapper> open(String name) {
+  private synchronized ManualHandle open(String name) {
     var known = caches.get(name);
     if (known != null) {
       return known;
     }
-    var builder = SharedCache.builder(client, name, codecOf(name));
+    var codec = codecOf(name);
+    var builder = SharedCache.builder(client, name, codec);
     properties.applyTo(builder, name);
-    var cache = builder.build();
-    caches.put(name, cache);
-    observers.forEach(each -> each.accept(cache));
-    return cache;
+    var manual = new ManualHandle(new OpenCache(builder.build(), codec, client.async()));
+    caches.put(name, manual);
+    observers.forEach(each -> each.accept(manual.cache));
+    return manual;
   }
 
   private NullableValues codecOf(String name) {
@@ -93,12 +100,12 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
   }
 
   /// Passes each cache to an observer, including the caches that are opened later.
-  synchronized void observe(Consumer<SharedCache<?>> observer) {
+  synchronized void observe(Consumer<OpenCache> observer) {
     observers.add(observer);
-    caches.values().forEach(observer);
+    caches.values().forEach(each -> observer.accept(each.cache));
   }
 
   void closeCaches() {
-    caches.values().forEach(SharedCache::close);
+    caches.values().forEach(each -> each.cache.shared.close());
   }
 }

@@ -26,6 +26,9 @@ import org.springframework.util.ObjectUtils;
 /// The *shape* of a type: the fields and Jackson's annotations of all classes that its values can
 /// contain. Two versions of an application read the same JSON alike if the shapes are equal.
 final class Shapes {
+  /// Tells these values from those of version 0.9.0, whose JSON has properties instead of fields.
+  private static final String FORMAT = "fields\n";
+
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
         @Override
@@ -53,7 +56,7 @@ final class Shapes {
   static String fingerprintOf(Type type) {
     var shapes = new Shapes();
     shapes.visit(type);
-    var text = String.join("\n", shapes.facts).getBytes(StandardCharsets.UTF_8);
+    var text = (FORMAT + String.join("\n", shapes.facts)).getBytes(StandardCharsets.UTF_8);
     return shapes.facts.isEmpty() ? "" : DigestUtils.md5DigestAsHex(text).substring(0, 16);
   }
 
@@ -131,6 +134,7 @@ final class Shapes {
     Stream.of(type.getDeclaredConstructors()).forEach(each -> visitExecutable(name, each));
     Stream.ofNullable(type.getGenericSuperclass()).forEach(this::visit);
     visitAll(type.getGenericInterfaces());
+    SpringData.IMPLEMENTATIONS.stream().filter(type::isAssignableFrom).forEach(this::visit);
     Stream.<Type[]>ofNullable(type.getPermittedSubclasses()).forEach(this::visitAll);
   }
 

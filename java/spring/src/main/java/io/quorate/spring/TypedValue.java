@@ -1,20 +1,17 @@
 package io.quorate.spring;
 
 import org.jspecify.annotations.Nullable;
-import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.core.ResolvableType;
 
 /// A cached value with its generic type, which the object itself does not show.
-final class TypedValue extends SimpleValueWrapper {
-  private final @Nullable ResolvableType type;
-
+///
+/// @param type the method's return type, or the type of the stored entry; null if it is not known
+/// @param bytes the encoded value; null if it has not been encoded
+@SuppressWarnings("ArrayRecordComponent") // the values are never compared
+record TypedValue(@Nullable Object get, @Nullable ResolvableType type, byte @Nullable [] bytes)
+    implements ValueWrapper {
   TypedValue(@Nullable Object value, @Nullable ResolvableType type) {
-    super(value);
-    this.type = type;
-  }
-
-  /// The method's return type, or the type of the stored entry; null if it is not known.
-  @Nullable ResolvableType type() {
-    return type;
+    this(value, type, null);
   }
 }

@@ -4,8 +4,10 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.net.URL;
 import java.util.AbstractMap.SimpleEntry;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
@@ -19,7 +21,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.util.ReflectionUtils;
 
 /// Finds the first place at which a value differs from its copy. It compares all fields, because
 /// `equals` may be missing or may leave fields out. A container may change its class, but not its
@@ -36,6 +41,38 @@ final class ValueComparison {
   /// @return the path and the problem, such as `.owner.name would be null`; null if both are equal
   static @Nullable String differenceOf(Object value, @Nullable Object copy) {
     return new ValueComparison().compare(value, copy);
+  }
+
+  /// Returns the class of a proxy or of an unloaded collection of Hibernate within a value, or null
+  /// if there is none. Writing it could load a large part of the database.
+  static @Nullable String lazyPartOf(Object value) {
+    var seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    var waiting = new ArrayDeque<>(List.of(value));
+    while (!waiting.isEmpty()) {
+      var next = waiting.remove();
+      var name = next.getClass().getName();
+      if (name.contains("$HibernateProxy")
+          || (name.startsWith("org.hibernate.collection.")
+              && Boolean.FALSE.equals(
+                  new DirectFieldAccessor(next).getPropertyValue("initialized")))) {
+        return name;
+      }
+      partsOf(next).filter(each -> each != null && seen.add(each)).forEach(waiting::add);
+    }
+    return null;
+  }
+
+  private static Stream<?> partsOf(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      return Stream.concat(map.keySet().stream(), map.values().stream());
+    } else if (value instanceof Collection || value instanceof Object[]) {
+      return elementsOf(value).stream();
+    } else if (value instanceof Optional<?> optional) {
+      return optional.stream();
+    }
+    return Shapes.fieldsOf(value.getClass()).stream()
+        .filter(field -> field.canAccess(value))
+        .map(field -> ReflectionUtils.getField(field, value));
   }
 
   @SuppressWarnings("ReferenceEquality")

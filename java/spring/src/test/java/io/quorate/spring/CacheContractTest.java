@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.client.QuorateException;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +33,7 @@ import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
+import org.springframework.cache.support.NullValue;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -118,6 +124,29 @@ class CacheContractTest extends Applications {
       return FlowAdapters.toFlowPublisher(Flux.just(query(new Product("tea"))));
     }
 
+    @Cacheable("published")
+    public Flow.Publisher<Product> passedThrough() {
+      return published();
+    }
+
+    @Cacheable(cacheNames = "any", key = "#p0")
+    public Object load(Object key, Object value) {
+      return query(value);
+    }
+
+    @Cacheable(cacheNames = "any", key = "#p0", sync = true)
+    public Object loadOnce(Object key, Object value) {
+      return query(value);
+    }
+
+    @CachePut(cacheNames = "any", key = "#p0")
+    public Object put(Object key, Object value) {
+      return value;
+    }
+
+    @CacheEvict("any")
+    public void evict(Object key) {}
+
     @Cacheable("accounts")
     public Account account(String name) {
       return blocked();
@@ -134,6 +163,20 @@ class CacheContractTest extends Applications {
     @Bean
     Catalog catalog() {
       return new Catalog();
+    }
+  }
+
+  public static class Saver {
+    @CachePut(cacheNames = "catalog", key = "#result.name")
+    public Product save(Product product) {
+      return product;
+    }
+  }
+
+  static class Saving extends Shop {
+    @Bean
+    Saver saver() {
+      return new Saver();
     }
   }
 
@@ -200,6 +243,82 @@ class CacheContractTest extends Applications {
     assertThat(south.get("tea")).isNull();
     south.put("tea", 200);
     assertThat(north.get("tea", Integer.class)).isEqualTo(200);
+  }
+
+  @Test
+  void putFindsTheMissOfAnotherCallOfGetCache() {
+    var manager = instance(Shop.class).getBean(QuorateCacheManager.class);
+    manager.getCache("prices").get("tea");
+    kept().evict("tea");
+
+    manager.getCache("prices").put("tea", 100);
+
+    assertThat(manager.getCache("prices").get("tea")).isNull();
+  }
+
+  @Test
+  void nullValueOfSpringIsStoredAsNull() {
+    var cache = kept();
+    cache.put("tea", NullValue.INSTANCE);
+    assertThat(cache.get("tea")).isNotNull().extracting(Cache.ValueWrapper::get).isNull();
+  }
+
+  @Test
+  void refusedKeyBreaksNoMethodAndIsCounted() {
+    var context = instance(Shop.class);
+    var catalog = context.getBean(Catalog.class);
+    catalog.put("kept", 1);
+    for (var key : List.of(new Object(), "\ud83c", "x".repeat(2_000_000))) {
+      catalog.evict(key);
+      assertThat(catalog.put(key, 1)).isEqualTo(1);
+      assertThat(catalog.load(key, 2)).isEqualTo(2);
+      assertThat(catalog.loadOnce(key, 3)).isEqualTo(3);
+    }
+    assertThat(catalog.load("kept", 2)).isEqualTo(1);
+    var failures = context.getBean(MeterRegistry.class).get("quorate.cache.failures");
+    assertThat(failures.tag("cache", "any").functionCounter().count()).isEqualTo(12);
+  }
+
+  @Test
+  void refusedValueBreaksNoMethodAndEvictsTheOldOne() {
+    var context = instance(Shop.class);
+    var catalog = context.getBean(Catalog.class);
+    var cache = context.getBean(QuorateCacheManager.class).getCache("any");
+    var cycle = new ArrayList<Object>();
+    cycle.add(cycle);
+    for (var value :
+        List.of(Thread.currentThread(), cycle, "x".repeat(1_600_000), "x".repeat(9_000_000))) {
+      for (var put : List.<BiConsumer<Object, Object>>of(catalog::put, cache::put)) {
+        catalog.put("tea", "old");
+        put.accept("tea", value);
+        assertThat(catalog.load("tea", value)).isSameAs(value);
+        assertThat(catalog.loadOnce("tea", value)).isSameAs(value);
+      }
+    }
+  }
+
+  @Test
+  void publisherOfAnotherLibraryIsPassedThrough() {
+    var publisher = FlowAdapters.toPublisher(catalog().passedThrough());
+    assertThat(Flux.from(publisher).blockLast()).isEqualTo(new Product("tea"));
+  }
+
+  @Test
+  void logNamesEachMethodOnce() {
+    var original = System.out;
+    var log = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(log, true, StandardCharsets.UTF_8));
+    try {
+      var catalog = instance(Saving.class).getBean(Catalog.class);
+      catalog.account("kim");
+      catalog.account("lee");
+    } finally {
+      System.setOut(original);
+    }
+    assertThat(log.toString(StandardCharsets.UTF_8))
+        .containsOnlyOnce("Saver.save clears the caches [catalog]")
+        .containsOnlyOnce("Catalog.account: ")
+        .containsOnlyOnce("isBlocked");
   }
 
   @Test

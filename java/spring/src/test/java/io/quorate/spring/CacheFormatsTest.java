@@ -6,21 +6,46 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.math.BigDecimal;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.Period;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.Date;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.core.ResolvableType;
+import org.springframework.data.domain.Page;
+import org.springframework.data.domain.PageImpl;
+import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.Pageable;
+import org.springframework.data.domain.Sort;
 import org.springframework.util.ClassUtils;
 
 /// How keys and values of Spring's caches are stored.
+@SuppressWarnings("JavaUtilDate")
 class CacheFormatsTest {
   record Item(String name, BigDecimal price) {}
 
@@ -35,7 +60,7 @@ class CacheFormatsTest {
     return Stream.concat(
         Stream.of(Json.find()),
         ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", null)
-            ? Stream.of(new Json.Jackson2())
+            ? Stream.of(new Jackson2())
             : Stream.empty());
   }
 
@@ -86,6 +111,113 @@ class CacheFormatsTest {
     var values = values(json, ResolvableType.forClass(Offer.class), listOf(Offer.class));
     for (var each : List.of(new Discount(5), List.of(new Discount(5)))) {
       assertThat(values.decode(values.encode(new SimpleValueWrapper(each))).get()).isEqualTo(each);
+    }
+  }
+
+  /// Has no constructor that Jackson can use, like a data class of Kotlin.
+  static final class Money {
+    final long cents;
+    final Date day;
+
+    private Money(String amount, long millis) {
+      cents = Long.parseLong(amount);
+      day = new java.sql.Date(millis);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("libraries")
+  void pagesDatesAndClassesWithoutACreatorReturnEqual(Json json) {
+    var items = List.of(new Item("tea", BigDecimal.ONE));
+    var request = PageRequest.of(2, 1, Sort.by(Sort.Order.desc("name").ignoreCase()));
+    var page = ResolvableType.forClassWithGenerics(Page.class, Item.class);
+    Map.<Object, ResolvableType>of(
+            new PageImpl<>(items, request, 41),
+            page,
+            new PageImpl<>(items),
+            page,
+            Page.empty(),
+            page,
+            Timestamp.valueOf("1969-03-01 10:00:00.123456789"),
+            ResolvableType.forClass(Date.class),
+            new Money("320", 5),
+            ResolvableType.forClass(Money.class))
+        .forEach((value, type) -> {
+          var values = values(json, type);
+          assertThat(values.decode(values.encode(new SimpleValueWrapper(value))).get())
+              .hasSameClassAs(value)
+              .usingRecursiveComparison()
+              .isEqualTo(value);
+        });
+  }
+
+  /// Each list has keys that are equal to each other, and to no key of another list.
+  @Test
+  void everydayKeysShareATextExactlyIfTheyAreEqual() {
+    var groups =
+        List.<List<?>>of(
+            List.of(new Date(1_000), new java.sql.Date(1_000), new Timestamp(1_000)),
+            List.of(Timestamp.from(Instant.ofEpochSecond(1, 1))),
+            List.of(Instant.ofEpochSecond(1)),
+            List.of(new LinkedHashSet<>(List.of(2L, 1L)), new TreeSet<>(List.of(1L, 2L))),
+            List.of(Set.of(1, 2)),
+            List.of(Set.of("1", "2")),
+            List.of(Set.of("1\"],[java.lang.String:\"2")),
+            List.of(List.of(1L, 2L)),
+            List.of(Set.of()),
+            List.of(Map.of()),
+            List.of(Optional.empty()),
+            List.of(Optional.of(Optional.empty())),
+            List.of(Optional.of("tea")),
+            List.of("tea"),
+            List.of(KeyTexts.of(Optional.of("tea"))),
+            List.of(Optional.of(ChronoUnit.DAYS)),
+            List.of(Optional.of(TimeUnit.DAYS)),
+            List.of(Map.of("a", 1, "b", 2), new TreeMap<>(Map.of("a", 1, "b", 2)).descendingMap()),
+            List.of(Map.of("a", 2, "b", 1)),
+            List.of(Duration.ofDays(1), Duration.ofHours(24)),
+            List.of(Period.ofDays(1)),
+            List.of(ZoneId.of("Europe/Oslo")),
+            List.of(URI.create("http://shop/a%2f"), URI.create("HTTP://SHOP/a%2F")),
+            List.of(URI.create("http://shop/A%2f")),
+            List.of(PageRequest.of(0, 20), PageRequest.ofSize(20)),
+            List.of(PageRequest.of(1, 20)),
+            List.of(PageRequest.of(0, 20, Sort.by("name"))),
+            List.of(Pageable.unpaged()),
+            List.of(Sort.by("name"), Sort.by(Sort.Order.asc("name"))),
+            List.of(Sort.by("name").descending()),
+            List.of(Sort.by(Sort.Order.asc("name").ignoreCase())),
+            List.of(new SimpleKey(7, Pageable.unpaged())),
+            List.of(new SimpleKey("7", Pageable.unpaged())));
+
+    var texts = groups.stream().map(each -> each.stream().map(KeyTexts::of).distinct().toList());
+
+    assertThat(texts).allMatch(each -> each.size() == 1).doesNotHaveDuplicates();
+  }
+
+  /// The compiler of Kotlin gives `data class Query(val name: String)` these members.
+  @Test
+  void dataClassOfKotlinIsAKeyByItsComponents(@TempDir Path folder) throws Exception {
+    var file = folder.resolve("Query.java");
+    Files.writeString(
+        file,
+        """
+        package kotlin;
+        import java.lang.annotation.*;
+        @Retention(RetentionPolicy.RUNTIME) @interface Metadata {}
+        @Metadata public final class Query {
+          private final String name;
+          private final Object fieldOfTheBody = new Object();
+          public Query(String name) { this.name = name; }
+          public String component1() { return name; }
+          public Query copy(String name) { return new Query(name); }
+        }\
+        """);
+    var compiler = ToolProvider.getSystemJavaCompiler();
+    assertThat(compiler.run(null, null, null, "-d", folder.toString(), file.toString())).isZero();
+    try (var loader = new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
+      var key = loader.loadClass("kotlin.Query").getConstructor(String.class).newInstance("tea");
+      assertThat(KeyTexts.of(key)).isEqualTo("[kotlin.Query:[java.lang.String:\"tea\"]]");
     }
   }
 

@@ -299,7 +299,7 @@ class CacheTest extends Applications {
         .extracting(Cache.ValueWrapper::get)
         .isEqualTo(price);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> cache(context, "unknown").put(7, price))
+        .isThrownBy(() -> cache(context, "unknown").putIfAbsent(7, price))
         .withMessageContaining("spring.cache.quorate.caches.unknown.types");
 
     cache(context, "texts").put("tea", "green");

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.SharedCache;
 import io.r2dbc.h2.H2ConnectionConfiguration;
 import io.r2dbc.h2.H2ConnectionFactory;
 import io.r2dbc.spi.ConnectionFactory;
@@ -19,11 +23,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -33,6 +39,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.Caching;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
+import org.springframework.integration.transaction.PseudoTransactionManager;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -356,8 +363,8 @@ class CacheTransactionTest extends Applications {
   }
 
   /// An instance that is cut off can still write to the database late, even in a transaction, so
-  /// the keys that it changes must not return to the cache. Closing the client ends all its leases,
-  /// as a long loss of the connection does.
+  /// the keys that it changes must not return to the cache. Only a commit that has not begun is
+  /// prevented.
   @Test
   void keysStayOutWhileTheirInstanceIsCutOff() {
     Supplier<Integer> write =
@@ -394,9 +401,10 @@ class CacheTransactionTest extends Applications {
                 .block());
 
     changes.forEach((name, change) -> {
+      closeApplications();
       begin();
       var unused = catchThrowable(change::run); // the eviction after the method may fail
-      assertThat(stored()).as(name).isEqualTo(101);
+      assertThat(stored()).as(name).isEqualTo(name.equals("own transaction") ? 100 : 101);
       assertThat(wrongAnswers).as(name).isEmpty();
     });
   }
@@ -410,24 +418,146 @@ class CacheTransactionTest extends Applications {
   }
 
   @Test
-  void instanceWithAChangeTimeoutCachesTheKeysOfADeadOneAgain() {
-    var impatient = instance(CacheOutside.class, "spring.cache.quorate.change-timeout=1ms");
+  void changeOfADeadInstanceEndsAfterItsLeaseAndTheTimeToLive() {
+    var dying = instance(CacheOutside.class, "spring.cache.quorate.time-to-live=1s");
     var unused =
         catchThrowable(() ->
-            north.prices.evictInOwnTransaction(() -> {
-              north.client.close();
+            dying.prices.clear(() -> {
+              dying.client.close();
               return raise();
             }));
-    south.prices.load(CacheTransactionTest::stored);
     south.prices.load(CacheTransactionTest::stored);
     assertThat(south.cache.get("tea")).isNull();
 
     soon()
         .until(() -> {
-          impatient.prices.load(CacheTransactionTest::stored);
+          south.prices.load(CacheTransactionTest::stored);
           return south.cache.get("tea") != null;
         });
     assertRight("the timeout");
+  }
+
+  private Stream<KeyValue> ownerKeys() {
+    return other.get(Query.of(KeyRange.prefix(tests + "/"))).keyValues().stream()
+        .filter(each -> each.key().toString().endsWith("-owner"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"time-to-live=1m, 70", "change-timeout=1500ms, 12", "change-timeout=-1, 0"})
+  void changeTimeoutSetsTheLease(String property, long seconds) {
+    instance(CacheOutside.class, "spring.cache.quorate." + property)
+        .prices
+        .evict(() -> {
+          long lease = ownerKeys().findAny().orElseThrow().lease();
+          assertThat(lease == 0 ? 0 : other.leases().status(lease, false).granted())
+              .isEqualTo(seconds);
+          return 0;
+        });
+    assertThat(ownerKeys()).isEmpty();
+  }
+
+  /// Revokes the lease of the open change, and waits until its owner has noticed that.
+  private int loseLease() {
+    long lease = ownerKeys().findAny().orElseThrow().lease();
+    var probe = ((SharedCache<?>) north.cache.getNativeCache()).change();
+    probe.evict("probe");
+    other.leases().revoke(lease);
+    soon().until(() -> catchThrowable(probe::confirm) != null);
+    probe.close();
+    return 0;
+  }
+
+  @Test
+  void instanceThatHasLostItsLeaseRollsBack() {
+    List<Runnable> transactions =
+        List.of(
+            () -> north.prices.evictInOwnTransaction(() -> raise() + loseLease()),
+            () -> inTransaction(status -> north.prices.evict(() -> raise() + loseLease())),
+            () ->
+                Mono.defer(north.prices::evictLater)
+                    .then(Mono.fromSupplier(this::loseLease))
+                    .as(north.reactive::transactional)
+                    .block());
+    for (var each : transactions) {
+      assertThatThrownBy(each::run).hasStackTraceContaining("lease");
+      assertThat(stored()).isEqualTo(100);
+      assertRight(each);
+    }
+  }
+
+  @Test
+  void loadInATransactionIsStoredAfterTheCommit() {
+    aroundCommit = () -> {};
+    for (var load : loads()) {
+      north.cache.get("tea");
+      north.cache.evict("tea");
+      inTransaction(status -> {
+        assertThat(load.get()).isEqualTo(100);
+        assertThat(CompletableFuture.supplyAsync(() -> south.cache.get("tea")).join()).isNull();
+      });
+      assertThat(south.cache.get("tea", Integer.class)).isEqualTo(100);
+    }
+  }
+
+  @Test
+  void valueFromASnapshotThatIsOlderThanAChangeIsNotStored() {
+    var all = new ArrayList<>(loads());
+    all.add(() -> north.prices.put(() -> stored()));
+    var snapshots = new TransactionTemplate(north.manager);
+    snapshots.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+    aroundCommit = () -> {};
+    for (var load : all) {
+      snapshots.executeWithoutResult(status -> {
+        int old = stored();
+        CompletableFuture.runAsync(() -> south.prices.evict(() -> raise())).join();
+        assertThat(load.get()).isEqualTo(old);
+      });
+      assertRight(load);
+    }
+  }
+
+  @Test
+  void commitOfAnotherManagerDoesNotShareWhatTheOuterTransactionSees() {
+    var inner = new PseudoTransactionManager();
+    ThreadTransactions.listenTo(inner, ((SharedCache<?>) north.cache.getNativeCache())::now);
+    north.cache.get("tea");
+    inTransaction(outer -> {
+      raise();
+      new TransactionTemplate(inner).execute(status -> north.prices.load(() -> stored()));
+      outer.setRollbackOnly();
+    });
+    assertRight("the rollback");
+  }
+
+  @Test
+  void keyFromTheResultClearsTheCacheOnlyOutsideOfATransaction() {
+    north.cache.put("rum", 1);
+    inTransaction(status -> north.prices.putByResult(() -> raise()));
+    assertThat(south.cache.get("rum")).isNotNull();
+    assertThat(south.cache.get("tea", Integer.class)).isEqualTo(101);
+
+    inTransaction(outer ->
+        north.prices.putByResult(() -> {
+          inTransaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW, inner -> raise());
+          return 102;
+        }));
+    assertThat(south.cache.get("rum")).isNull();
+    assertRight("a commit before the result was known");
+  }
+
+  @Test
+  void putIsDroppedByALaterEvictionOrARollbackToASavepoint() {
+    inTransaction(status -> {
+      north.prices.put(() -> raise());
+      north.prices.evict(() -> raise());
+    });
+    assertRight("the eviction");
+    inTransaction(status -> {
+      var savepoint = status.createSavepoint();
+      north.prices.put(() -> raise());
+      status.rollbackToSavepoint(savepoint);
+    });
+    assertRight("the savepoint");
   }
 
   private int raiseBetweenReads() {
@@ -631,7 +761,7 @@ class CacheTransactionTest extends Applications {
   }
 
   @Test
-  void putIfAbsentWaitsForTheCommit() {
+  void putIfAbsentStoresAtOnceAndARollbackEvicts() {
     inTransaction(status -> {
       north.cache.putIfAbsent("rolled back", 1);
       status.setRollbackOnly();
@@ -648,7 +778,7 @@ class CacheTransactionTest extends Applications {
       assertThat(requireNonNull(north.cache.putIfAbsent("kept", 2)).get()).isEqualTo(1);
       CompletableFuture.runAsync(
               () -> {
-                assertThat(south.cache.get("kept")).isNull();
+                assertThat(south.cache.putIfAbsent("kept", 3)).isNotNull();
                 south.cache.evict("evicted");
               })
           .join();
@@ -660,12 +790,15 @@ class CacheTransactionTest extends Applications {
   }
 
   @Test
-  void putIfAbsentDuringAnotherChangeStoresNothing() {
+  void putIfAbsentDoesNotWaitForTheCallersOwnChange() {
     inTransaction(status -> {
       north.prices.evict(() -> raise());
-      CompletableFuture.runAsync(() -> south.cache.putIfAbsent("tea", stored())).join();
+      assertThat(north.cache.putIfAbsent("tea", stored())).isNull();
+      assertThat(north.cache.putIfAbsent("tea", -1)).isNotNull();
     });
     assertRight("the commit");
+    north.prices.clear(() -> north.cache.putIfAbsent("tea", raise()) == null ? 0 : 1);
+    assertRight("the method");
   }
 
   @ParameterizedTest

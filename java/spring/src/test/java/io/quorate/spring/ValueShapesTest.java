@@ -41,6 +41,7 @@ class ValueShapesTest {
           new Sample("java.time.Instant", "java.time.Instant.ofEpochSecond(5, 1)"),
           new Sample("java.time.DayOfWeek", "java.time.DayOfWeek.FRIDAY"),
           new Sample("Date", "new Date(5)"),
+          new Sample("Date", "java.sql.Timestamp.valueOf(\"2026-03-01 10:00:00.123456\")"),
           new Sample("Object", "\"text\""),
           new Sample("Set<String>", "new TreeSet<>(List.of(\"Chile\", \"Austria\", \"Egypt\"))"),
           new Sample("Set<Integer>", "new LinkedHashSet<>(List.of(3, 1, 2))"),
@@ -51,7 +52,6 @@ class ValueShapesTest {
       List.of(
           new Sample("Object", "7L"),
           new Sample("Number", "0.5f"),
-          new Sample("Date", "new java.sql.Timestamp(5)"),
           new Sample("Base", "new Derived()"),
           new Sample("Collection<Integer>", "Set.of(1)"),
           new Sample("HashSet<Integer>", "new LinkedHashSet<>(List.of(3, 1, 2))"),
@@ -174,7 +174,7 @@ class ValueShapesTest {
         var wrapper = new SimpleValueWrapper(value);
         if (shape.isLossy) {
           assertThatThrownBy(() -> codec.encode(wrapper), "%s", shape.declarations)
-              .isInstanceOf(RefusedValueException.class)
+              .isInstanceOf(IllegalArgumentException.class)
               .hasMessageContaining(".amount")
               .hasMessageContaining("CacheCodecs");
           continue;
