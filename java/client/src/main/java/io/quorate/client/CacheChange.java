@@ -31,6 +31,8 @@ public final class CacheChange implements AutoCloseable {
   /// The cache miss with which the change of each key has ended. A null key stands for all keys.
   private final Map<@Nullable String, Reading<?>> misses = new HashMap<>();
 
+  private boolean expectsPut;
+
   CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol, @Nullable Moment since) {
     this.cache = cache;
     this.protocol = protocol;
@@ -54,6 +56,7 @@ public final class CacheChange implements AutoCloseable {
   ///
   /// @param key the key; null for all keys, if the key is not known yet
   public void expectPut(@Nullable String key) {
+    expectsPut = true;
     begin(key);
   }
 
@@ -100,7 +103,7 @@ public final class CacheChange implements AutoCloseable {
     var ends = new ArrayList<Runnable>();
     holds.forEach((key, hold) -> {
       if (hold.isPresent()) {
-        var end = cache.start(task -> protocol.endChange(task, hold.get()));
+        var end = cache.start(task -> protocol.endChange(task, hold.get(), expectsPut));
         ends.add(() -> misses.put(key, cache.await(end)));
       } else {
         var eviction = cache.start(task -> protocol.evictOrClear(task, key));

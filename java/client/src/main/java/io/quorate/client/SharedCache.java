@@ -292,9 +292,9 @@ public final class SharedCache<V> implements AutoCloseable {
     counters.puts.increment();
   }
 
-  /// Stores the new value of a key after a closed change that has covered the key. If another
-  /// change of the key has overlapped that change, the key is evicted instead, because either value
-  /// may be the newer one.
+  /// Stores the new value of a key after a closed change that has [expected][CacheChange#expectPut]
+  /// this put. If another change of the key has overlapped that change, the key is evicted instead,
+  /// because either value may be the newer one.
   public void put(String key, V value, CacheChange change) {
     requireValid(key);
     var miss = change.missFor(key);

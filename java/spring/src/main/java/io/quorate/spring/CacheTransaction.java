@@ -138,7 +138,11 @@ final class CacheTransaction {
     var change =
         changes.computeIfAbsent(
             cache, each -> since == null ? each.shared.change() : each.shared.change(since));
-    change.expectPut(key);
+    if (key == null) {
+      change.clear();
+    } else {
+      change.evict(key);
+    }
     return change;
   }
 
@@ -148,6 +152,7 @@ final class CacheTransaction {
     Runnable holding =
         () -> {
           var change = hold(cache, key);
+          change.expectPut(key);
           Consumer<ValueWrapper> write = encoded -> cache.shared.put(key, encoded, change);
           schedule(cache, key, new Store(value, () -> cache.replace(key, value, caller, write)));
         };

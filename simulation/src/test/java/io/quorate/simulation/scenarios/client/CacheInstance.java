@@ -83,7 +83,7 @@ final class CacheInstance {
   }
 
   Promise<Reading<Long>> endChange(ChangeHold hold) {
-    return client.call(view, task -> protocol.endChange(task, hold));
+    return client.call(view, task -> protocol.endChange(task, hold, true));
   }
 
   Promise<Optional<Hold>> awaitTurn(String key, long limit) {

@@ -9,7 +9,6 @@ import io.quorate.api.TxnRequest;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.client.core.recipes.LockQueue;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -99,39 +98,46 @@ final class CacheKeys {
     return hold.concat(ByteString.copyFromUtf8("-owner"));
   }
 
-  /// Returns a transaction that creates a [ChangeHold] and evicts the keys of that change. It
-  /// succeeds if these keys were not evicted after a revision, but has its effect in any case.
+  /// Returns a transaction that creates a [ChangeHold] and evicts the keys of that change.
   ///
   /// @param key null for a change of all keys
-  TxnRequest beginChange(
-      @Nullable String key, ByteString hold, ByteString value, long lease, long revision) {
-    return evictingWith(
-            key,
-            revision,
-            put(Keys.single(hold), value, 0),
-            put(Keys.single(ownerKey(hold)), ByteString.EMPTY, lease))
+  TxnRequest beginChange(@Nullable String key, ByteString hold, ByteString value, long lease) {
+    return (key == null ? clear() : evict(key))
+        .toBuilder()
+            .addSuccess(put(Keys.single(hold), value, 0))
+            .addSuccess(put(Keys.single(ownerKey(hold)), ByteString.EMPTY, lease))
+            .build();
+  }
+
+  /// Returns a transaction that deletes a [ChangeHold] and evicts the keys of that change.
+  TxnRequest endChange(@Nullable String key, ByteString hold) {
+    return (key == null ? clear() : evict(key))
+        .toBuilder()
+            .addSuccess(delete(Keys.single(hold)))
+            .addSuccess(delete(Keys.single(ownerKey(hold))))
+            .build();
+  }
+
+  /// Lets a transaction succeed only if a key was not evicted after a revision. It has the same
+  /// effect in either case.
+  ///
+  /// @param key null for all keys
+  TxnRequest askingIfUnchanged(TxnRequest write, @Nullable String key, long revision) {
+    return write.toBuilder()
+        .addAllFailure(write.getSuccessList())
+        .addCompare(isUnchangedSince(revision, key == null ? below("markers") : marker(key)))
+        .addCompare(isUnchangedSince(revision, cleared))
         .build();
   }
 
-  /// Returns a transaction that deletes a [ChangeHold] and evicts the keys of that change. It
-  /// succeeds if no other change of these keys has overlapped, but has its effect in any case.
-  ///
-  /// @param key null for a change of all keys
-  /// @param revision the create revision of the hold
-  TxnRequest endChange(@Nullable String key, ByteString hold, long revision) {
-    return evictingWith(
-            key, revision, delete(Keys.single(hold)), delete(Keys.single(ownerKey(hold))))
-        .addCompare(isEmpty(below(changeFolder(key))).toBuilder().setCreateRevision(revision))
+  /// Like [#endChange], but succeeds only if no other change of the same keys has overlapped.
+  TxnRequest endAskingIfAlone(ChangeHold hold) {
+    var key = hold.key();
+    return askingIfUnchanged(endChange(key, hold.name()), key, hold.revision()).toBuilder()
+        .addCompare(
+            isEmpty(below(changeFolder(key))).toBuilder().setCreateRevision(hold.revision()))
         .addCompare(isEmpty(below(key == null ? "changes" : changeFolder(null))))
         .build();
-  }
-
-  private TxnRequest.Builder evictingWith(@Nullable String key, long revision, RequestOp... more) {
-    var eviction = (key == null ? clear() : evict(key)).toBuilder().addAllSuccess(List.of(more));
-    return eviction
-        .addAllFailure(eviction.getSuccessList())
-        .addCompare(isUnchangedSince(revision, key == null ? below("markers") : marker(key)))
-        .addCompare(isUnchangedSince(revision, cleared));
   }
 
   private static String changeFolder(@Nullable String key) {

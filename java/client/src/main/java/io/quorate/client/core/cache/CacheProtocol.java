@@ -9,6 +9,7 @@ import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.GroupState;
+import io.quorate.client.core.History;
 import io.quorate.client.core.KeyValueCalls;
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.NumberedWrite;
@@ -20,6 +21,7 @@ import io.quorate.client.core.recipes.Hold;
 import io.quorate.client.core.recipes.Keys;
 import java.util.ArrayList;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -249,31 +251,28 @@ public final class CacheProtocol<V> {
     var loop = task.core().loop();
     var name = keys.hold(key, loop.random(Long.MAX_VALUE));
     var value = OpenChange.encode(loop.wallMillis(), owner);
-    var persistent = task.persistent();
+    BiFunction<History, Long, Promise<ChangeHold>> write =
+        (history, lease) -> {
+          var begin = keys.beginChange(key, name, value, lease);
+          var request =
+              since == null ? begin : keys.askingIfUnchanged(begin, key, since.revision());
+          return once(task.persistent(), request)
+              .map(response -> {
+                boolean wasUnchanged =
+                    since == null || (since.isIn(history) && response.getSucceeded());
+                long revision = response.getHeader().getRevision();
+                return new ChangeHold(key, name, history, revision, lease, wasUnchanged);
+              });
+        };
     var begun =
         stamp
             .check(task)
             .then(history ->
-                changeLease.write(
-                    persistent,
-                    lease ->
-                        once(
-                                persistent,
-                                keys.beginChange(
-                                    key, name, value, lease, since == null ? 0 : since.revision()))
-                            .map(response ->
-                                new ChangeHold(
-                                    key,
-                                    name,
-                                    history,
-                                    response.getHeader().getRevision(),
-                                    lease,
-                                    since == null
-                                        || (since.isIn(history) && response.getSucceeded())))));
+                changeLease.write(task.persistent(), lease -> write.apply(history, lease)));
     return discarding(key, begun)
         .recover(why -> {
           if (why.effect() != CallError.Effect.NONE) {
-            owed.addEnd(later -> endOnce(later, key, name, 0));
+            owed.addEnd(later -> endOnce(later, key, name));
           }
           return evictOrClear(task, key).ended().then(done -> Promise.failed(why));
         });
@@ -287,11 +286,15 @@ public final class CacheProtocol<V> {
   /// Ends a change, and evicts its keys in the same write. If that fails, it is repeated in the
   /// background.
   ///
+  /// @param expectsPut whether to check for other changes, which costs the nodes a scan
   /// @return a miss with which the owner can store the new value. It refuses that value if another
   ///   change has overlapped, because either value may then be the newer one
-  public Promise<Reading<V>> endChange(Task task, ChangeHold hold) {
+  public Promise<Reading<V>> endChange(Task task, ChangeHold hold, boolean expectsPut) {
     var key = hold.key();
-    var ended = endOnce(task, key, hold.name(), hold.revision());
+    var ended =
+        expectsPut
+            ? discarding(key, repeatable(task.persistent(), keys.endAskingIfAlone(hold)))
+            : endOnce(task, key, hold.name());
     ended.handle(
         response -> {},
         why -> {
@@ -300,10 +303,10 @@ public final class CacheProtocol<V> {
           } else {
             owed.add(key);
           }
-          owed.addEnd(later -> endOnce(later, key, hold.name(), 0));
+          owed.addEnd(later -> endOnce(later, key, hold.name()));
         });
     return ended.map(response -> {
-      boolean wasAlone = hold.wasUnchanged() && response.getSucceeded();
+      boolean wasAlone = expectsPut && hold.wasUnchanged() && response.getSucceeded();
       return new Reading<>("", hold.history(), response.getHeader().getRevision(), null, !wasAlone);
     });
   }
@@ -311,12 +314,11 @@ public final class CacheProtocol<V> {
   /// Ends the change of another client, which is presumed dead. If that client is in fact alive, it
   /// evicts its keys again when it ends the change.
   public Promise<Done> endAbandoned(Task task, OpenChange change) {
-    return endOnce(task, change.key(), change.name(), 0).map(response -> Done.DONE);
+    return endOnce(task, change.key(), change.name()).map(response -> Done.DONE);
   }
 
-  private Promise<TxnResponse> endOnce(
-      Task task, @Nullable String key, ByteString hold, long revision) {
-    return discarding(key, repeatable(task.persistent(), keys.endChange(key, hold, revision)));
+  private Promise<TxnResponse> endOnce(Task task, @Nullable String key, ByteString hold) {
+    return discarding(key, repeatable(task.persistent(), keys.endChange(key, hold)));
   }
 
   /// Evicts a key, or clears the whole cache.
