@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// What a node knows about the cluster when a caller asks for its health.
@@ -50,7 +51,8 @@ record Facts(
 
   /// Returns those of the named groups that the caller has asked about.
   List<String> covered(List<String> names) {
-    var asked = groups.stream().map(GroupStatus::getName).collect(Collectors.toSet());
+    var asked =
+        groups.stream().map(GroupStatus::getName).collect(Collectors.toCollection(TreeSet::new));
     return names.stream().filter(asked::contains).toList();
   }
 

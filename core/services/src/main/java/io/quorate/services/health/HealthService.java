@@ -25,6 +25,7 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.store.cluster.users.Rights;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -114,7 +115,7 @@ public final class HealthService {
         groups.stream()
             .map(GroupStatus::getName)
             .filter(name -> rights.mayMaintain(directory.numberOf(name).orElse(0)))
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(TreeSet::new));
     var facts =
         new Facts(
             answers.changes, answers.overview, groups, rights.isRoot(), maintained, dev.isInUse());
