@@ -66,6 +66,12 @@ final class AnnotatedCall {
   private volatile boolean hasRolledBack;
   private volatile boolean isPublisher;
 
+  /// Whether Spring learns of a miss only when the publisher is subscribed to.
+  volatile boolean hasLateLookup;
+
+  /// What the method has returned; null before that.
+  private volatile @Nullable Object returned;
+
   /// The caches of Quorate that the annotations use, by their native caches.
   private final Map<Object, OpenCache> caches = new ConcurrentHashMap<>();
 
@@ -144,7 +150,8 @@ final class AnnotatedCall {
           if (Publishers.adapterOf(type) == null && !Publishers.isSuspending(method)) {
             first.hold(Future.class.isAssignableFrom(type) || type == CompletionStage.class);
           }
-          return invoker.invoke();
+          returned = invoker.invoke();
+          return returned;
         };
     Object result;
     try {
@@ -162,7 +169,12 @@ final class AnnotatedCall {
       var early = new ArrayList<>(takeWrites(transaction));
       early.add(first::release);
       inBackground(() -> CacheTransaction.runAll(early));
-      return Publishers.WithReactor.following(adapter, result, this::subscribe);
+      // After a late miss, Spring's publisher fails at its second subscription. So a retry gets the
+      // method's own publisher.
+      var cached = result;
+      Supplier<Object> source =
+          () -> hasLateLookup ? Objects.requireNonNullElse(returned, cached) : cached;
+      return Publishers.WithReactor.following(adapter, source, this::subscribe);
     } else if (result instanceof CompletableFuture<?> future) {
       var ended =
           future

@@ -82,6 +82,7 @@ final class AnnotationHandle extends CacheHandle {
   public @Nullable CompletableFuture<?> retrieve(Object key) {
     var returned = use.method().getReturnType();
     if (CompletableFuture.class.isAssignableFrom(returned) || Publishers.isOfReactor(returned)) {
+      use.call().hasLateLookup = true;
       return super.retrieve(key);
     }
     cache.refuse(

@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -53,7 +54,7 @@ final class Publishers {
     /// @param runs gets the subscriber's transaction, if it has one
     static Object following(
         ReactiveAdapter adapter,
-        Object publisher,
+        Supplier<Object> publisher,
         Function<Optional<CacheTransaction>, AnnotatedCall.Run> runs) {
       Mono<CacheTransaction> reactive =
           CacheTransaction.IS_POSSIBLE ? ReactiveTransactions.current() : Mono.empty();
@@ -64,7 +65,7 @@ final class Publishers {
                 var run = runs.apply(transaction);
                 Mono<Object> end = blocking(() -> run.end(null)).then(Mono.empty());
                 return blocking(() -> run.hold(transaction.isEmpty()))
-                    .thenMany(adapter.<Object>toPublisher(publisher))
+                    .thenMany(adapter.<Object>toPublisher(publisher.get()))
                     .onErrorResume(e -> blocking(() -> run.end(e)).then(Mono.error(e)))
                     .concatWith(end)
                     .doOnCancel(() -> Mono.delay(run.afterCancellation()).then(end).subscribe());

@@ -409,12 +409,13 @@ class CacheContractTest extends Applications {
     });
   }
 
-  /// Spring evaluates the annotations once for each call of the method.
   @Test
-  void deferredMonoCanBeRetried() {
+  void cachedMonoCanBeRetried() {
     var catalog = catalog();
     var flaky = Mono.fromSupplier(() -> 320 / QUERIES.getAndIncrement());
     assertThat(Mono.defer(() -> catalog.loadLater("tea", flaky)).retry(1).block()).isEqualTo(320);
+    QUERIES.set(0);
+    assertThat(catalog.loadLater("rum", flaky).retry(1).block()).isEqualTo(320);
   }
 
   @Test
