@@ -115,7 +115,7 @@ final class AnnotatedCall {
 
   /// Makes a write at the end of the call, or at once if the call has ended. The write gets the
   /// transaction that holds its key.
-  @SuppressWarnings("FutureReturnValueIgnored") // the subscriber has cancelled, so nobody waits
+  @SuppressWarnings("FutureReturnValueIgnored") // the subscriber has already cancelled
   void write(Consumer<CacheTransaction> write) {
     writes.add(write);
     if (openRuns.get() == 0) {

@@ -182,7 +182,7 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
                   }
                   return value;
                 });
-    // Nobody waits for the load of a transaction, because its value is stored only much later.
+    // No caller waits for a load in a transaction, whose value is stored only after the commit.
     return transaction.isAbsent()
         ? cache.shared.lookupInTurn(key, valueOrLoad)
         : valueOrLoad.apply(cache.shared.lookup(key));

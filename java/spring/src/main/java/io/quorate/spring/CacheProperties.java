@@ -25,7 +25,7 @@ import org.springframework.util.unit.DataSize;
  * @param lookupTimeout Longest time that a lookup waits for the cluster.
  * @param loadWait Longest time that a method with sync = true waits for the load of another caller.
  * @param changeTimeout Time for which the keys that a dead instance was changing stay uncached,
- *     after its lease. The default is the time to live, and -1 means for ever.
+ *     after its lease. The default is the time to live, and -1 means no limit.
  * @param failWhenUnavailable Whether a lookup throws if it cannot keep its level. Otherwise it is a
  *     miss.
  * @param caches Settings of single caches, by name.
