@@ -31,7 +31,8 @@ public record Feed(
 
   /// Lets the feed follow a growing set of groups. Each value in this range of the client's own
   /// group names a group. A new one joins the feed with its whole history, in the first batch that
-  /// ends after it was listed. So list a group before any transaction uses it.
+  /// ends after it was listed. So list a group before any transaction uses it, and begin the feed
+  /// after a version from [QuorateClient#readVersionOfGroupsIn].
   public Feed groupsListedIn(KeyRange keys) {
     return new Feed(range, after, interval, previous, keys);
   }

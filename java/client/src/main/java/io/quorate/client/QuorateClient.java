@@ -362,6 +362,13 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return new ReadVersion(calls.run(task -> GroupVersion.request(task, names)));
   }
 
+  /// Returns a moment of this client's group, and of all groups that a directory in it lists at
+  /// that moment. Each value in the directory is the name of a group.
+  public ReadVersion readVersionOfGroupsIn(KeyRange directory) {
+    var keys = Wire.keys(directory);
+    return new ReadVersion(calls.run(task -> GroupVersion.requestListed(task, List.of(), keys)));
+  }
+
   /// Returns a reader for the moment of a read version, which begins in this client's group.
   public VersionReader at(ReadVersion version) {
     return new VersionReader(calls, version);

@@ -250,9 +250,8 @@ public final class BufferedTransaction {
           if (isInOneGroup && core.learnsMissing(ClientCore.Service.TRANSACTIONS, why)) {
             return Promise.of(true);
           }
-          return plan.mayRepeatAtVersion && isTooLarge(why)
-              ? Promise.of(false)
-              : Promise.failed(why);
+          boolean repeats = plan.mayRepeatAtVersion && !hasWrites() && isTooLarge(why);
+          return repeats ? Promise.of(false) : Promise.failed(why);
         });
   }
 

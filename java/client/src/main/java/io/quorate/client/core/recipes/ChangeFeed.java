@@ -1,6 +1,5 @@
 package io.quorate.client.core.recipes;
 
-import io.grpc.Status;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.mvcc.Event;
 import io.quorate.api.quorate.ReadVersionResponse;
@@ -15,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the changes of several groups in batches, until its task is cancelled. For each batch,
@@ -50,7 +47,6 @@ public final class ChangeFeed {
   private final Task task;
   private final Settings settings;
   private final Listener listener;
-  private final Set<String> groups = new TreeSet<>();
 
   /// The end of the last batch.
   private Map<String, GroupVersion> position;
@@ -61,10 +57,6 @@ public final class ChangeFeed {
     this.settings = settings;
     this.position = after;
     this.listener = listener;
-    groups.addAll(after.keySet());
-    if (settings.directory != null) {
-      groups.add(task.view().group());
-    }
   }
 
   public static void begin(
@@ -86,33 +78,13 @@ public final class ChangeFeed {
             });
   }
 
-  /// Takes a read version that has all groups that the directory lists at that version.
   private Promise<ReadVersionResponse> nextVersion() {
-    return GroupVersion.request(task.restarted(), groups)
-        .then(version ->
-            addListedGroups(GroupVersion.allOf(version))
-                .then(hasAdded -> hasAdded ? nextVersion() : checked(version)));
-  }
-
-  private Promise<Boolean> addListedGroups(Map<String, GroupVersion> version) {
     var directory = settings.directory;
-    if (directory == null) {
-      return Promise.of(false);
-    }
-    return Objects.requireNonNull(version.get(task.view().group()))
-        .read(task.restarted(), directory.range().build())
-        .then(found -> {
-          var names =
-              found.getKvsList().stream().map(each -> each.getValue().toStringUtf8()).toList();
-          try {
-            names.forEach(task.view()::inGroup);
-          } catch (IllegalArgumentException e) {
-            return Promise.failed(
-                CallError.refused(
-                    Status.INVALID_ARGUMENT, "in the feed's list of groups, " + e.getMessage()));
-          }
-          return Promise.of(groups.addAll(names));
-        });
+    var asking = task.restarted();
+    return (directory == null
+            ? GroupVersion.request(asking, position.keySet())
+            : GroupVersion.requestListed(asking, position.keySet(), directory))
+        .then(this::checked);
   }
 
   /// Checks that a read version continues the histories of the last one. It reads each changed

@@ -16,6 +16,7 @@ import io.quorate.client.core.Task;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -50,6 +51,36 @@ public record GroupVersion(long cluster, int number, long revision) {
         .readAfterCancellations(names, TransactionsGrpc.getReadVersionMethod(), request)
         .waitingAtNode(Math.min(USUAL_WAIT, task.view().timeout() / 4))
         .start();
+  }
+
+  /// Asks for a read version that has the task's group, the `known` groups, and all groups that a
+  /// directory lists at that version.
+  ///
+  /// @param directory keys in the task's group whose values are names of groups
+  public static Promise<ReadVersionResponse> requestListed(
+      Task task, Collection<String> known, Keys directory) {
+    var groups = new TreeSet<>(known);
+    groups.add(task.view().group());
+    return request(task, groups)
+        .then(version ->
+            Objects.requireNonNull(allOf(version).get(task.view().group()))
+                .read(task, directory.range().build())
+                .then(found -> {
+                  var listed =
+                      found.getKvsList().stream()
+                          .map(each -> each.getValue().toStringUtf8())
+                          .toList();
+                  try {
+                    listed.forEach(task.view()::inGroup);
+                  } catch (IllegalArgumentException e) {
+                    return Promise.failed(
+                        CallError.refused(
+                            Status.INVALID_ARGUMENT, "in the list of groups, " + e.getMessage()));
+                  }
+                  return groups.addAll(listed)
+                      ? requestListed(task, groups, directory)
+                      : Promise.of(version);
+                }));
   }
 
   /// Reads this state of the task's group. The nearest replica answers alone, unless it lags.
