@@ -44,12 +44,17 @@ public record Account(String branch, String owner) {
   }
 
   String balanceKey() {
-    return "balance/" + owner;
+    return balancesOf(branch) + owner;
+  }
+
+  /// Returns the common prefix of the keys that hold the balances of a branch.
+  static String balancesOf(String branch) {
+    return Shards.DATA + branch + "/balance/";
   }
 
   /// Returns the common prefix of the keys that hold the entries of this account's statement.
   String entries() {
-    return "entry/%s/".formatted(owner);
+    return "%s%s/entry/%s/".formatted(Shards.DATA, branch, owner);
   }
 
   @Override

@@ -5,13 +5,16 @@ package io.quorate.examples.bank;
 /// @param payment the account that paid, and its reference
 /// @param partner the other account
 /// @param cents what was added; negative if it was taken away
-public record Entry(String payment, Account partner, long cents) {
+/// @param number its position in the statement, from 1. Revisions cannot give that order, because a
+///   moved key gets a new one
+public record Entry(String payment, Account partner, long cents, long number) {
   String encode() {
-    return cents + " " + partner;
+    return number + " " + cents + " " + partner;
   }
 
   static Entry decode(String payment, String stored) {
-    var parts = stored.split(" ", 2);
-    return new Entry(payment, Account.parse(parts[1]), Long.parseLong(parts[0]));
+    var parts = stored.split(" ", 3);
+    return new Entry(
+        payment, Account.parse(parts[2]), Long.parseLong(parts[1]), Long.parseLong(parts[0]));
   }
 }

@@ -2,12 +2,14 @@ package io.quorate.examples.bank;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.client.ReadVersion;
 import io.quorate.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,6 +25,8 @@ public final class Main {
       pay FROM TO AMOUNT [REF]          move money; with a reference, it is safe to repeat
       show ACCOUNT                      print a statement
       report                            print all balances
+      move BRANCH SHARD                 move a branch to another group, which may be new
+      feed [POSITION]                   print all payments from now on, or after a position
 
       The commands use the cluster at QUORATE_ENDPOINTS, or else at 127.0.0.1:2379.
       Without a command, all of them are shown on a cluster of their own.\
@@ -79,6 +83,9 @@ public final class Main {
       case "pay 4" -> pay(arguments, arguments.get(3));
       case "show 1" -> show(Account.parse(arguments.get(0)));
       case "report 0" -> report();
+      case "move 2" -> bank.move(arguments.get(0), arguments.get(1));
+      case "feed 0" -> feed(bank.now());
+      case "feed 1" -> feed(ReadVersion.parse(arguments.get(0)));
       default -> {
         return false;
       }
@@ -132,6 +139,31 @@ public final class Main {
     System.out.printf("%12s  sum%n", Money.format(sum));
   }
 
+  private void feed(ReadVersion after) {
+    var end = new CompletableFuture<QuorateException>();
+    var printer =
+        new Bank.Listener() {
+          @Override
+          public void onBatch(List<Bank.Booking> bookings, ReadVersion position) {
+            for (var each : bookings) {
+              System.out.printf(
+                  "%12s  %-20s  %s%n",
+                  Money.format(each.entry().cents()), each.account(), each.entry().payment());
+            }
+            System.out.println("position " + position);
+          }
+
+          @Override
+          public void onEnd(QuorateException failure) {
+            end.complete(failure);
+          }
+        };
+    printer.onBatch(List.of(), after);
+    try (var _ = bank.follow(after, printer)) {
+      throw end.join();
+    }
+  }
+
   private static void demonstrate() throws InterruptedException {
     System.out.println("Starting three nodes in this process.");
     try (var cluster = EmbeddedCluster.builder().nodes(3).start();
@@ -162,7 +194,8 @@ public final class Main {
     }
   }
 
-  /// Lets eight clients make random payments as fast as they can, and stops one node meanwhile.
+  /// Lets eight clients make random payments as fast as they can. Meanwhile it moves a branch to a
+  /// new shard, and stops one node.
   private void payAtRandom(EmbeddedCluster cluster) throws InterruptedException {
     var accounts = new ArrayList<Account>();
     for (int i = 0; i < 30; i++) {
@@ -187,14 +220,16 @@ public final class Main {
                 }
               }));
     }
-    Thread.sleep(2_000);
+    Thread.sleep(1_000);
+    bank.move("berlin", "north");
     cluster.stop(1);
     for (var each : clients) {
       each.join();
     }
     long sum = bank.balances().values().stream().mapToLong(Long::longValue).sum();
     System.out.printf(
-        "%nEight clients made %s payments between 30 accounts, while a node stopped.%n"
+        "%nEight clients made %s payments between 30 accounts, while berlin moved to a new%n"
+            + "group, and a node stopped. "
             + "The sum of all balances is still %s.%n",
         payments, Money.format(sum));
   }

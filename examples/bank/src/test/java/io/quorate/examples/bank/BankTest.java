@@ -1,16 +1,29 @@
 package io.quorate.examples.bank;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.KeyRange;
+import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.ReadVersion;
 import io.quorate.junit.QuorateExtension;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -111,6 +124,63 @@ class BankTest {
       assertTrue(statement.balance() >= 0);
       assertEquals(statement.balance(), statement.entries().stream().mapToLong(Entry::cents).sum());
     }
+  }
+
+  /// The first program stops after one step, as after a crash. A second one finishes the move.
+  @Test
+  void branchMovesUnderLoadBesideReportsAndAFeed(QuorateClient quorate) throws Exception {
+    var bookings = new LinkedBlockingQueue<Bank.Booking>();
+    var unbalanced = new CopyOnWriteArrayList<Object>();
+    var listener =
+        new Bank.Listener() {
+          @Override
+          public void onBatch(List<Bank.Booking> batch, ReadVersion position) {
+            if (batch.stream().mapToLong(each -> each.entry().cents()).sum() != 0) {
+              unbalanced.add(batch);
+            }
+            bookings.addAll(batch);
+          }
+
+          @Override
+          public void onEnd(QuorateException failure) {
+            unbalanced.add(failure);
+          }
+        };
+    var shard = "north" + tests;
+    var payments = new AtomicInteger();
+    Runnable pay = () -> bank.pay("payment " + payments.incrementAndGet(), ada, rui, 1);
+    try (var _ = bank.follow(bank.now(), listener)) {
+      IntStream.range(0, 150).forEach(_ -> pay.run());
+      var crashing = new Shards(quorate);
+      crashing.create(shard, "");
+      assertFalse(crashing.moveSome(ada.branch(), shard));
+      pay.run();
+      assertEquals(152, bank.statement(ada).entries().size(), "the entries in both shards");
+      refuses(
+          "%s is moving to %s: finish that move first".formatted(ada.branch(), shard),
+          () -> bank.move(ada.branch(), rui.branch()));
+
+      var move = CompletableFuture.runAsync(() -> new Bank(quorate).move(ada.branch(), shard));
+      do {
+        pay.run();
+        assertEquals(0, bank.balances().values().stream().mapToLong(Long::longValue).sum());
+      } while (!move.isDone());
+      move.get();
+      pay.run();
+
+      var seen = new HashSet<Bank.Booking>();
+      while (seen.size() < 2 * payments.get()) {
+        var next = bookings.poll(1, TimeUnit.MINUTES);
+        assertTrue(next != null && seen.add(next), "each entry comes once: " + next + unbalanced);
+      }
+    }
+    assertEquals(List.of(), unbalanced);
+    assertEquals(100_00 - payments.get(), balance(ada));
+    assertEquals(
+        LongStream.rangeClosed(1, payments.get() + 1).boxed().toList(),
+        bank.statement(ada).entries().stream().map(Entry::number).toList());
+    assertEquals(
+        0, quorate.inGroup(ada.branch()).get(Query.of(KeyRange.prefix(Shards.DATA))).count());
   }
 
   @Test
