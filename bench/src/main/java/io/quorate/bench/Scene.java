@@ -27,6 +27,8 @@ enum Scene {
   SESSIONS,
   /// Transactions across groups. Only Quorate has them.
   TRANSACTIONS,
+  /// The payments of a sharded bank beside reports, and one counter with many clients.
+  BANK,
   /// Puts to several groups at the same time.
   GROUPS,
   /// Measures puts and gets for a placed group in three ways: sent to its replicas, forwarded by

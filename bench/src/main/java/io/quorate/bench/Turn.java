@@ -10,10 +10,12 @@ import io.quorate.bench.network.Hosts;
 import io.quorate.bench.report.Column;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.scenes.BackupUpload;
+import io.quorate.bench.scenes.BankLoad;
 import io.quorate.bench.scenes.Bulk;
 import io.quorate.bench.scenes.CalmCluster;
 import io.quorate.bench.scenes.ContinuousBackup;
 import io.quorate.bench.scenes.GroupLoad;
+import io.quorate.bench.scenes.HotCounter;
 import io.quorate.bench.scenes.LargeStore;
 import io.quorate.bench.scenes.LargeTree;
 import io.quorate.bench.scenes.LightLoad;
@@ -38,6 +40,7 @@ import io.quorate.bench.systems.Locker;
 import io.quorate.bench.systems.Security;
 import io.quorate.bench.systems.TreeNodes;
 import io.quorate.bench.systems.ZooKeeper;
+import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.time.Duration;
@@ -100,6 +103,21 @@ final class Turn {
       try (var contender = Contender.onHosts(system, options.withoutQuota(system), DATA)) {
         regions.newMember(new MemberChanges(contender, table, 1, 1));
       }
+    }
+  }
+
+  private void bank() throws Exception {
+    try (var contender = newCluster();
+        var client = QuorateClient.connect(contender.addresses())) {
+      contender.awaitLeader();
+      var groups = List.of("east", "north", "south", "west");
+      groups.forEach(client.groups()::create);
+      var bank = new BankLoad(client, groups);
+      var time = Duration.ofSeconds(options.secondsOr(10));
+      bank.openAccounts();
+      bank.payments(time.multipliedBy(2)); // warms up
+      bank.measure(table, "bank", system, time);
+      HotCounter.measure(client, table, system, time);
     }
   }
 
@@ -189,6 +207,9 @@ final class Turn {
         new TransactionLoad(contender, table, options.quick ? 10 : 20, options.secondsOr(5))
             .measure();
       }
+    }
+    if (scenes.contains(Scene.BANK) && system == Product.QUORATE) {
+      bank();
     }
     if (scenes.contains(Scene.GROUPS) && !system.isEtcd()) {
       try (var contender = newCluster()) {

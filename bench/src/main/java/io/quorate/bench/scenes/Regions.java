@@ -23,6 +23,7 @@ public final class Regions {
   /// The prefix of the names of the rows of [#newMember].
   public static final String NEW_MEMBER = "new member with 200 MB at 100 ms: ";
 
+  private static final String BANK = "bank in a";
   private static final String NARROW =
       "100 ms and 40 Mbit/s, 64 puts of 100 kB at a follower, MB/s";
   private static final long NARROW_BYTES_PER_SECOND = 5_000_000;
@@ -252,6 +253,26 @@ public final class Regions {
                 }),
             // waits until the groups have released the transaction's locks on the keys
             () -> Thread.sleep(FAR.multipliedBy(3)));
+      }
+    }
+    if (system == Product.QUORATE && setting.equals(Setting.PLAIN)) {
+      bank(inRegions, setting);
+    }
+  }
+
+  private void bank(List<String> inRegions, Setting setting) throws Exception {
+    if (!rows.matcher(BANK).find()) {
+      return;
+    }
+    for (int region = 0; region < inRegions.size(); region++) {
+      try (var client = QuorateClient.connect(inRegions.get(region))) {
+        var bank = new BankLoad(client, setting.pair);
+        if (region == 0) {
+          bank.openAccounts();
+          bank.payments(MIXED); // warms up
+          bank.measure(table, BANK, system, MIXED.multipliedBy(2));
+        }
+        time(setting.row("bank: payment with seven reads", region), bank::pay, () -> {});
       }
     }
   }
