@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/anishathalye/porcupine"
@@ -15,16 +16,39 @@ import (
 // A store has the values of all groups, by "group/key".
 type store map[string]string
 
-// A transaction is one attempt, as its client has seen it. A plain get or put is a transaction too.
+// A transaction is one attempt, as its client has seen it. A plain get or put is a transaction too, and so are the
+// reads at a read version, and the state that a feed has reported at the end of a batch.
 type transaction struct {
 	Client int
 	// Two readings of the same clock: before the first read, and after the answer to the commit.
 	Begin, End int64
 	// The keys and values that were read under each prefix. The reads precede the writes.
 	Reads map[string]store
+	// The reads that had a limit.
+	Pages []page
+	// The prefixes whose keys were deleted, before the other writes.
+	Cleared []string
 	// The values that were written. An empty value deletes its key.
-	Writes  store
+	Writes store
+	// The amounts that were added to the numbers under some keys, after the other writes.
+	Added   map[string]int
 	Outcome string
+}
+
+// A page is a read of the first or the last keys under a prefix.
+type page struct {
+	Prefix     string
+	Limit      int
+	Descending bool
+	Found      store
+}
+
+func (t transaction) writes() bool { return len(t.Writes)+len(t.Cleared)+len(t.Added) > 0 }
+
+func (s store) under(prefix string) store {
+	present := maps.Clone(s)
+	maps.DeleteFunc(present, func(key, _ string) bool { return !strings.HasPrefix(key, prefix) })
+	return present
 }
 
 const (
@@ -43,22 +67,40 @@ var serial = porcupine.Model{
 			return t.Outcome == unknown, before
 		}
 		after := maps.Clone(before)
+		for _, prefix := range t.Cleared {
+			maps.DeleteFunc(after, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
+		}
 		maps.Copy(after, t.Writes)
+		for key, amount := range t.Added {
+			number, _ := strconv.Atoi(after[key]) // a missing key counts as 0
+			after[key] = strconv.Itoa(number + amount)
+		}
 		maps.DeleteFunc(after, func(_, value string) bool { return value == "" })
 		return true, after
 	},
 	Equal: func(a, b any) bool { return maps.Equal(a.(store), b.(store)) },
 	DescribeOperation: func(input, _ any) string {
 		t := input.(transaction)
-		return fmt.Sprintf("read %v, write %v: %s", t.Reads, t.Writes, t.Outcome)
+		return fmt.Sprintf("read %v %v, clear %v, write %v, add %v: %s", t.Reads, t.Pages, t.Cleared, t.Writes, t.Added, t.Outcome)
 	},
 }
 
 func (t transaction) hasRead(s store) bool {
 	for prefix, found := range t.Reads {
-		present := maps.Clone(s)
-		maps.DeleteFunc(present, func(key, _ string) bool { return !strings.HasPrefix(key, prefix) })
-		if !maps.Equal(present, found) {
+		if !maps.Equal(s.under(prefix), found) {
+			return false
+		}
+	}
+	for _, p := range t.Pages {
+		present := s.under(p.Prefix)
+		keys := slices.Sorted(maps.Keys(present))
+		if p.Descending {
+			slices.Reverse(keys)
+		}
+		for _, key := range keys[min(p.Limit, len(keys)):] {
+			delete(present, key)
+		}
+		if !maps.Equal(present, p.Found) {
 			return false
 		}
 	}
@@ -84,7 +126,7 @@ func operationsOf(history []transaction) (operations []porcupine.Operation) {
 	for _, t := range history {
 		if t.Outcome == committed {
 			operations = append(operations, porcupine.Operation{ClientId: t.Client, Input: t, Call: t.Begin, Return: t.End})
-		} else if t.Outcome == unknown && len(t.Writes) > 0 {
+		} else if t.Outcome == unknown && t.writes() {
 			operations = append(operations, porcupine.Operation{ClientId: t.Client, Input: t, Call: t.Begin, Return: end})
 		}
 	}

@@ -17,6 +17,11 @@ func TestSerialModel(t *testing.T) {
 	}
 	read := func(at int64, r reads) transaction { return commit(at, at+1, r, nil) }
 	write := func(outcome string) transaction { return transaction{End: 5, Writes: both, Outcome: outcome} }
+	add := transaction{End: 5, Added: map[string]int{"a/x": 2}, Outcome: committed}
+	clear := transaction{Begin: 6, End: 7, Cleared: []string{"a/"}, Outcome: committed}
+	last := func(found store) transaction {
+		return transaction{Begin: 6, End: 7, Pages: []page{{Limit: 1, Descending: true, Found: found}}, Outcome: committed}
+	}
 
 	for isRight, histories := range map[bool]map[string][]transaction{
 		true: {
@@ -24,12 +29,18 @@ func TestSerialModel(t *testing.T) {
 			"delete":                 {write(committed), commit(6, 7, nil, store{"a/x": ""}), read(8, reads{"": y})},
 			"unknown without effect": {write(unknown), read(6, reads{"": nil})},
 			"unknown, late effect":   {write(unknown), read(6, reads{"": nil}), read(8, reads{"": both})},
+			"additions":              {add, add, read(6, reads{"": {"a/x": "4"}})},
+			"deleted range":          {write(committed), clear, read(8, reads{"": y})},
+			"limit":                  {write(committed), last(y)},
 			"unknown with conflict":  {{Reads: reads{"a/x": x}, Writes: y, Outcome: unknown}},
 		},
 		false: {
 			"write skew":             {commit(0, 5, reads{"a/x": nil}, y), commit(0, 5, reads{"b/y": nil}, x)},
 			"phantom":                {commit(0, 5, reads{"a/": nil}, y), commit(0, 5, reads{"b/": nil}, x)},
 			"lost update":            {commit(0, 5, reads{"a/x": nil}, x), commit(0, 5, reads{"a/x": nil}, both)},
+			"lost addition":          {add, add, read(6, reads{"": {"a/x": "2"}})},
+			"key outlives its range": {write(committed), clear, read(8, reads{"": both})},
+			"limit skips a key":      {write(committed), last(x)},
 			"stale read":             {write(committed), read(6, reads{"b/y": nil})},
 			"one group at a time":    {write(committed), read(1, reads{"a/x": x}), read(3, reads{"b/y": nil})},
 			"aborted read":           {write(aborted), read(6, reads{"a/x": x})},

@@ -125,6 +125,16 @@ class ReadVersionIT {
     int count = quorate.atomically(transaction -> transaction.in("east").get(many).size());
     assertThat(count).isEqualTo(10_500);
 
+    assertThatThrownBy(() ->
+            quorate.atomically(transaction -> {
+              transaction
+                  .in("east")
+                  .put("count", String.valueOf(transaction.in("east").get(many).size()));
+              return true;
+            }))
+        .as("a function that writes has the limit")
+        .hasMessageContaining("at most 10000 keys");
+
     move("report", "west");
     var runs = new AtomicInteger();
     long sum =

@@ -24,9 +24,11 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -201,6 +203,33 @@ class TransactionIT {
         });
     assertThat(result).isTrue();
     assertThat(seen).containsExactly(false, true);
+  }
+
+  @Test
+  void topShowsWhereConflictsHappen() {
+    var isRunning = new AtomicBoolean(true);
+    var conflicts =
+        CompletableFuture.runAsync(() -> {
+          while (isRunning.get()) {
+            var transaction = quorate.begin();
+            transaction.in("stock").get("contended/7");
+            transaction.in("orders").put("calm/7", "1");
+            quorate.inGroup("stock").put("contended/7", "1");
+            transaction.commit();
+          }
+        });
+    try {
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(() ->
+              assertThat(quorate.groups().top("").prefixes())
+                  .filteredOn(row -> row.conflicts() > 0)
+                  .extracting(row -> row.group() + " " + row.name())
+                  .containsExactly("stock contended/"));
+    } finally {
+      isRunning.set(false);
+      conflicts.join();
+    }
   }
 
   @Test

@@ -17,6 +17,14 @@ enum BrokenBuild {
       "core/store/src/main/java/io/quorate/store/etcd/commit/KeyLocks.java",
       "addReads(SeenRange.keysOf(prepared.part().reads()), by.id());"),
 
+  /// A read version, and so a batch of a feed, may fall between the groups of a transaction.
+  NO_CHECK_OF_PREPARES(
+      "core/services/src/main/java/io/quorate/services/cut/LocalCutPart.java",
+      """
+          if (group.store().transactions().hasPreparedWrites()) {
+            return new Report(State.PREPARED, revision);
+          }
+      """),
   /// A replica applies its entries at once, although the group has local reads.
   NO_DELAY(
       "core/replica/src/main/java/io/quorate/replica/apply/ApplyDelay.java",

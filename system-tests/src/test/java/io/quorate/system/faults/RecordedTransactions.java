@@ -3,18 +3,24 @@ package io.quorate.system.faults;
 import static io.quorate.test.Patience.PATIENCE;
 import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
+import io.quorate.client.Event;
+import io.quorate.client.Feed;
+import io.quorate.client.FeedListener;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.client.ReadVersion;
 import io.quorate.client.SoftwareTransaction;
 import io.quorate.system.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,7 +36,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /// Clients that run random transactions on a few keys of three groups, and record what they see.
 /// They check nothing: `compat/etcd/judge/transactions.go` does that, and describes the records.
@@ -45,6 +53,10 @@ final class RecordedTransactions implements AutoCloseable {
   private static final int KEYS = 8;
 
   private static final int WRITERS = 5;
+
+  /// The amount of each addition. It exceeds all values that are put, so a sum equals none of them.
+  private static final int ADDED = 1_000_000;
+
   private static final String ALL_KEYS = "k";
 
   /// Only the two crossing writers use this key, so they abort no other transaction.
@@ -61,8 +73,13 @@ final class RecordedTransactions implements AutoCloseable {
       long begin,
       long end,
       Map<String, Map<String, String>> reads,
+      List<Page> pages,
+      List<String> cleared,
       Map<String, String> writes,
+      Map<String, Integer> added,
       Outcome outcome) {}
+
+  record Page(String prefix, int limit, boolean descending, Map<String, String> found) {}
 
   private final long start = System.nanoTime();
   private final Queue<Attempt> history = new ConcurrentLinkedQueue<>();
@@ -71,13 +88,19 @@ final class RecordedTransactions implements AutoCloseable {
   private final List<Caller> callers = new ArrayList<>();
   private final List<Future<?>> running = new ArrayList<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final AtomicInteger batches = new AtomicInteger();
+  private final ReadVersion empty;
+  private volatile @Nullable QuorateException feedFailure;
   private volatile boolean isStopping;
   private volatile boolean isReadOnly;
 
-  /// Starts writers that call any node, and a reader at each node. Two further writers cross: each
-  /// reads the key that the other one writes. Random transactions meet in that way too rarely to
-  /// show a write skew in each run.
+  /// Starts writers that call any node, a reader at each node, and a feed. Two further writers
+  /// cross: each reads the key that the other one writes. Random transactions meet in that way too
+  /// rarely to show a write skew in each run.
   RecordedTransactions(Cluster cluster, Random random) {
+    try (var client = cluster.connect()) {
+      empty = client.within(PATIENCE).readVersion(GROUPS);
+    }
     for (int i = 0; i < WRITERS; i++) {
       var writer = add(cluster.connect(), random);
       repeat(writer::runAny);
@@ -90,8 +113,9 @@ final class RecordedTransactions implements AutoCloseable {
     repeat(() -> fast.cross("a", List.of("b")));
     for (var endpoint : cluster.runningEndpoints()) {
       var reader = add(QuorateClient.builder().endpoints(List.of(endpoint)).build(), random);
-      repeat(() -> reader.record(reader::get));
+      repeat(() -> reader.record(reader::read));
     }
+    add(cluster.connect(), random).follow();
   }
 
   private Caller add(QuorateClient client, Random random) {
@@ -135,6 +159,8 @@ final class RecordedTransactions implements AutoCloseable {
     }
     var last = callers.getFirst();
     Awaitility.await("the last read").atMost(PATIENCE).until(() -> last.record(last::readAll));
+    Awaitility.await("a batch of the feed").atMost(PATIENCE).until(() -> batches.get() > 0);
+    assertThat(feedFailure).isNull();
     Files.writeString(file, new Gson().toJson(history));
   }
 
@@ -150,7 +176,10 @@ final class RecordedTransactions implements AutoCloseable {
     private final QuorateClient client;
     private final Random random;
     private final Map<String, Map<String, String>> reads = new TreeMap<>();
+    private final List<Page> pages = new ArrayList<>();
+    private final List<String> cleared = new ArrayList<>();
     private final Map<String, String> writes = new TreeMap<>();
+    private final Map<String, Integer> added = new TreeMap<>();
 
     Caller(int id, QuorateClient client, Random random) {
       this.id = id;
@@ -194,16 +223,78 @@ final class RecordedTransactions implements AutoCloseable {
         outcome = Outcome.UNKNOWN;
       }
       long end = System.nanoTime() - start;
-      history.add(new Attempt(id, begin, end, Map.copyOf(reads), Map.copyOf(writes), outcome));
+      history.add(attempt(begin, end, outcome));
       return outcome == Outcome.COMMITTED;
     }
 
+    private Attempt attempt(long begin, long end, Outcome outcome) {
+      return new Attempt(
+          id,
+          begin,
+          end,
+          Map.copyOf(reads),
+          List.copyOf(pages),
+          List.copyOf(cleared),
+          Map.copyOf(writes),
+          Map.copyOf(added),
+          outcome);
+    }
+
+    /// Follows all groups, which must be empty. The state at the end of a batch is recorded as a
+    /// read that has begun with the end of the batch before.
+    void follow() {
+      var state = new TreeMap<String, String>();
+      var listener =
+          new FeedListener() {
+            private long begin = System.nanoTime() - start;
+
+            @Override
+            public void onEvents(String group, List<Event> events) {
+              for (var each : events) {
+                var value =
+                    each.kind() == Event.Kind.PUT ? each.keyValue().value().toString() : null;
+                state.compute(group + "/" + each.keyValue().key(), (_, _) -> value);
+              }
+            }
+
+            @Override
+            public void onBatchEnd(ReadVersion version) {
+              long end = System.nanoTime() - start;
+              reads.put("", Map.copyOf(state));
+              history.add(attempt(begin, end, Outcome.COMMITTED));
+              batches.incrementAndGet();
+              begin = end;
+            }
+
+            @Override
+            public void onEnd(QuorateException failure) {
+              feedFailure = failure;
+            }
+          };
+      client.feed(Feed.of(KeyRange.prefix(""), empty).every(Duration.ofMillis(500)), listener);
+    }
+
+    boolean read() {
+      return random.nextInt(8) == 0 ? readAtVersion() : get();
+    }
+
+    private boolean readAtVersion() {
+      var groups = Stream.of(anyGroup(), anyGroup()).distinct().toList();
+      var reader = client.at(client.readVersion(groups));
+      groups.forEach(
+          group -> noteRead(group, ALL_KEYS, reader.in(group).scan(rangeOf(ALL_KEYS)).toList()));
+      return true;
+    }
+
     private void forget() {
+      pages.clear();
+      cleared.clear();
+      added.clear();
       reads.clear();
       writes.clear();
     }
 
-    boolean get() {
+    private boolean get() {
       var group = anyGroup();
       var prefix = anyPrefix();
       noteRead(group, prefix, client.inGroup(group).get(Query.of(rangeOf(prefix))).keyValues());
@@ -244,14 +335,40 @@ final class RecordedTransactions implements AutoCloseable {
     private void update(SoftwareTransaction transaction) {
       var groups = new ArrayList<>(GROUPS);
       Collections.shuffle(groups, random);
-      read(transaction, groups.getFirst(), anyPrefix());
+      if (random.nextInt(5) == 0) {
+        readPage(transaction, groups.getFirst());
+      } else {
+        read(transaction, groups.getFirst(), anyPrefix());
+      }
       if (random.nextInt(3) == 0) {
         read(transaction, anyGroup(), anyKey());
+      }
+      if (random.nextInt(20) == 0) {
+        cleared.add(groups.get(1) + "/" + ALL_KEYS);
+        transaction.in(groups.get(1)).delete(rangeOf(ALL_KEYS));
       }
       write(transaction, groups.getLast());
       if (random.nextInt(3) > 0) {
         write(transaction, anyGroup());
       }
+      if (random.nextInt(4) == 0) {
+        var group = anyGroup();
+        var key = anyKey();
+        added.put(group + "/" + key, ADDED);
+        transaction.in(group).add(key, ADDED);
+      }
+    }
+
+    private void readPage(SoftwareTransaction transaction, String group) {
+      int limit = 1 + random.nextInt(3);
+      boolean isDescending = random.nextBoolean();
+      var query = Query.of(rangeOf(ALL_KEYS)).limit(limit).sorted(Query.Sort.KEY, isDescending);
+      pages.add(
+          new Page(
+              group + "/" + ALL_KEYS,
+              limit,
+              isDescending,
+              valuesOf(group, transaction.in(group).get(query))));
     }
 
     private void read(SoftwareTransaction transaction, String group, String prefix) {
@@ -269,9 +386,13 @@ final class RecordedTransactions implements AutoCloseable {
     }
 
     private void noteRead(String group, String prefix, List<KeyValue> keyValues) {
+      reads.put(group + "/" + prefix, valuesOf(group, keyValues));
+    }
+
+    private static Map<String, String> valuesOf(String group, List<KeyValue> keyValues) {
       var found = new TreeMap<String, String>();
       keyValues.forEach(each -> found.put(group + "/" + each.key(), each.value().toString()));
-      reads.put(group + "/" + prefix, found);
+      return found;
     }
 
     private String noteNewValue(String group, String key) {

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Porcupine checks that [transactions across groups][RecordedTransactions] are strictly
 /// serializable while nodes are killed. Each of the three groups has another protocol.
@@ -49,10 +51,11 @@ class TransactionJudgeIT {
     }
   }
 
-  @Test
-  void buildWithoutSharedLocksIsWrong() throws Exception {
-    try (var cluster = Cluster.of(3, "judge-transactions-control", Suite.DEFAULT_TIMEOUT)) {
-      BrokenBuild.NO_SHARED_LOCKS.install(cluster, 1, 2, 3);
+  @ParameterizedTest
+  @EnumSource(names = {"NO_SHARED_LOCKS", "NO_CHECK_OF_PREPARES"})
+  void brokenBuildIsWrong(BrokenBuild build) throws Exception {
+    try (var cluster = Cluster.of(3, "judge-transactions-" + build, Suite.DEFAULT_TIMEOUT)) {
+      build.install(cluster, 1, 2, 3);
       var verdict = judge(cluster, UNEQUAL_DELAYS, 30);
 
       assertThat(verdict.exit()).as("%s", verdict).isEqualTo(Judge.WRONG);

@@ -218,7 +218,7 @@ class RoutesDeniedIT {
           switch (field.getJavaType()) {
             case BYTE_STRING ->
                 field.getName().equals("range_end") ? null : ByteString.copyFromUtf8(SECRET);
-            case STRING -> field.getName().equals("group") ? GROUP : SECRET;
+            case STRING -> field.getName().matches("groups?") ? GROUP : SECRET;
             case MESSAGE ->
                 oneof == null || oneof.getField(0).equals(field)
                     ? requestOf(field.getMessageType())

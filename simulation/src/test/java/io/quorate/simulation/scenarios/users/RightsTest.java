@@ -26,11 +26,14 @@ import io.quorate.api.auth.UserAddOptions;
 import io.quorate.api.election.LeaderRequest;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.lock.LockRequest;
+import io.quorate.api.quorate.CommitRequest;
+import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.api.quorate.ReadVersionRequest;
 import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.scenarios.fixtures.AuthFixture;
@@ -46,6 +49,7 @@ import org.junit.jupiter.api.Test;
 /// What a right covers. It includes the checks that etcd once lacked.
 class RightsTest extends AuthFixture {
   private static final String PUT = "etcdserverpb.KV/Put";
+  private static final String COMMIT = "quorate.v1.Transactions/Commit";
   private static final String TXN = "etcdserverpb.KV/Txn";
   private static final String LEASE = "etcdserverpb.Lease/";
 
@@ -213,6 +217,55 @@ class RightsTest extends AuthFixture {
     sessions.forEach((group, session) ->
         assertThat(root.in(group).numbered(session, 1).puts("key"))
             .isEqualTo("5 quorate: the session has ended"));
+  }
+
+  @Test
+  void readVersionNeedsARightToReadInEachGroup() {
+    var ann = user("ann");
+    grant("ann", DEFAULT, Permission.Type.READ, "key", "");
+    grant("ann", OTHER, Permission.Type.WRITE, "key", "");
+    var method = "quorate.v1.Transactions/ReadVersion";
+    var request = ReadVersionRequest.newBuilder().addGroups(DEFAULT);
+    ann.does(method, request);
+    assertThat(ann.tries(method, request.addGroups(OTHER))).isEqualTo(DENIED);
+    grant("ann", OTHER, Permission.Type.READ, "other", "");
+    ann.does(method, request);
+  }
+
+  @Test
+  void additionNeedsTheRightToRead() {
+    var ann = user("ann");
+    grant("ann", DEFAULT, Permission.Type.WRITE, "key", "");
+    var session = ann.session(ann.lease());
+    var commit = CommitRequest.newBuilder();
+    var addition = put("key").setValue(copyFromUtf8("2")).setIgnoreValue(true);
+    commit.addPartsBuilder().setGroup(DEFAULT).addWritesBuilder().setRequestPut(addition);
+    assertThat(ann.numbered(session, 1).tries(COMMIT, commit)).isEqualTo(DENIED);
+    grant("ann", DEFAULT, Permission.Type.READWRITE, "key", "");
+    assertThat(ann.numbered(session, 2).get(COMMIT, commit, CommitResponse.parser()).getSumsList())
+        .containsExactly(2L);
+  }
+
+  @Test
+  void conflictNamesOnlyAKeyThatItsUserMayRead() {
+    var ann = user("ann");
+    var session = ann.session(ann.lease());
+    var held = root.session(root.lease());
+    var reserve = ReserveRequest.newBuilder();
+    reserve.addPartsBuilder().setGroup(DEFAULT).addRangesBuilder().setKey(copyFromUtf8("key"));
+    var commit = CommitRequest.newBuilder();
+    commit.addPartsBuilder().setGroup(DEFAULT).addWritesBuilder().setRequestPut(put("key"));
+    var named = new ArrayList<String>();
+    for (var type : List.of(Permission.Type.WRITE, Permission.Type.READWRITE)) {
+      grant("ann", DEFAULT, type, "key", "");
+      root.numbered(held, named.size() + 1).does("quorate.v1.Transactions/Reserve", reserve);
+      var place =
+          ann.numbered(session, named.size() + 1)
+              .get(COMMIT, commit, CommitResponse.parser())
+              .getConflict();
+      named.add(place.getGroup() + ":" + place.getKey().toStringUtf8());
+    }
+    assertThat(named).containsExactly("default:", "default:key");
   }
 
   @Test
