@@ -353,8 +353,9 @@ final class Shell {
     inProcess.close();
     transport.close();
     loop.stop();
-    threads.close();
+    // A callback may be waiting in a second call of this method, so that call is released first.
     closed.complete(Done.DONE);
+    threads.close();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A request is only sent on a connection that is ready. After a transient failure, the next
 /// endpoint is tried at once, and the same one after a growing pause. If a node is silent, the next
-/// one is tried in parallel. The first attempt continues, because the request may only be slow.
+/// one is tried in parallel. The first attempt continues, because the request may only be slow. A
+/// node is not silent while the request is still leaving, or its answer is arriving. If the [Link]
+/// dies, the attempt is repeated on a new connection.
 ///
 /// The endpoints of the group's [Route] come first, and the others follow in circular order.
 ///
@@ -295,8 +297,19 @@ public final class Call<Q, A> {
 
   /// The time at which the next attempt may start. The second attempt starts early if the first
   /// node has fallen silent. Later attempts do not start early, because two silent nodes more
-  /// likely mean that the group is electing a leader.
+  /// likely mean that the group is electing a leader. No attempt starts while another one is using
+  /// the link, because the two would share it.
   private long nextStart() {
+    long start = nextStartIfSilent();
+    for (var target : targets) {
+      if (target.exchange != null) {
+        start = Math.max(start, target.exchange.movesUntil(task.view().timeout() / 2) + patience);
+      }
+    }
+    return start;
+  }
+
+  private long nextStartIfSilent() {
     var only = targets.size() == 1 ? newest : null;
     boolean mayHurry = kind.mayOverlap && waitAtNode == 0 && endpoints.count(task.view()) > 1;
     return mayHurry && only != null && only.exchange != null
@@ -366,7 +379,7 @@ public final class Call<Q, A> {
       return task.core().login().late();
     }
     int awaited = targets.isEmpty() ? first : targets.get(0).index;
-    return unreachable != null ? unreachable : CallError.late(endpoints.get(awaited).address());
+    return unreachable != null ? unreachable : endpoints.get(awaited).late();
   }
 
   /// Adds a diagnosis from all attempts to an error. A failed login keeps the diagnosis of its own
@@ -388,7 +401,6 @@ public final class Call<Q, A> {
     var why = explain(failure);
     if (why.isTransient()) {
       targets.stream().filter(Target::isRunning).forEach(Target::avoid);
-      targets.forEach(Target::replaceStuckConnection);
     }
     boolean isUnknown = kind.isWrite && !isSettled && (isUncertain || isAwaitingAnswer());
     stop();
@@ -437,8 +449,7 @@ public final class Call<Q, A> {
     }
 
     CallError late() {
-      return CallError.late(endpoints.get(index).address())
-          .with(exchange == null ? Effect.NONE : Effect.UNKNOWN);
+      return endpoints.get(index).late().with(exchange == null ? Effect.NONE : Effect.UNKNOWN);
     }
 
     /// Returns what is known about this endpoint, for the diagnosis of a failed call. A state that
@@ -466,17 +477,6 @@ public final class Call<Q, A> {
       endpoints.avoid(index);
     }
 
-    /// Replaces the connection if a write seems stuck in it and there is no other endpoint. Only a
-    /// new connection can then deliver the cancellation of that write.
-    void replaceStuckConnection() {
-      if (kind == Kind.IDEMPOTENT_WRITE
-          && exchange != null
-          && endpoints.count(task.view()) == 1
-          && loop.nanos() - waitsSince > waitAtNode + MAX_PATIENCE / 2) {
-        endpoints.get(index).replaceIfSilentSince(waitsSince);
-      }
-    }
-
     void begin(long now) {
       newest = this;
       nextStart = now + patience;
@@ -492,12 +492,12 @@ public final class Call<Q, A> {
       awaitsLogin = false;
       await(
           endpoints.get(index).connect(),
-          connection -> {
+          link -> {
             waitsSince = loop.nanos();
             found = found == Finding.UNREACHABLE ? Finding.NOTHING : found;
             var login = task.core().login();
             if (isLogin || !login.isDue()) {
-              send(connection);
+              send(link);
             } else {
               awaitsLogin = true;
               // After the login, the attempt connects again, because the connection may have broken
@@ -518,7 +518,7 @@ public final class Call<Q, A> {
           });
     }
 
-    private void send(Transport.Connection connection) {
+    private void send(Link link) {
       connecting = null;
       if (!kind.mayOverlap) {
         targets.forEach(Target::abandon); // abandons the attempts that are still connecting
@@ -534,7 +534,8 @@ public final class Call<Q, A> {
           new Exchange<>(
               task,
               index,
-              connection,
+              link,
+              kind != Kind.WRITE,
               method,
               metadata,
               isLogin ? Login.Pass.NONE : task.core().login().pass());
@@ -596,6 +597,12 @@ public final class Call<Q, A> {
 
     void onFailure(CallError why) {
       if (exchange != null && exchange.has(Transport.UNPROCESSED)) {
+        sent--;
+        repeatOnNewConnection();
+        return;
+      }
+      if (exchange != null && exchange.wasOnDeadConnection()) {
+        isUncertain = true;
         repeatOnNewConnection();
         return;
       }
@@ -640,9 +647,9 @@ public final class Call<Q, A> {
     }
 
     /// Repeats the attempt on a new connection, within the attempt's original time limit. Proxies
-    /// retire a connection after a number of calls, and that is not a failure of the endpoint.
+    /// retire a connection after a number of calls, and gateways lose connections. Neither is a
+    /// failure of the endpoint.
     private void repeatOnNewConnection() {
-      sent--;
       due -= waitAtNode;
       abandon();
       connect();

@@ -25,17 +25,26 @@ final class Endpoint {
 
   private static final int SILENT_ANSWER_TIMES = 4;
 
+  /// How long a silent connection may still answer after a new one has become ready. A node that
+  /// resumes after a pause serves its connections in any order.
+  private static final long GRACE = 250 * Loop.MILLISECOND;
+
   private final Loop loop;
   private final Transport transport;
   private final String address;
   private final String url;
-  private final Set<Promise<Transport.Connection>> waiters = new LinkedHashSet<>();
+  private final Set<Promise<Link>> waiters = new LinkedHashSet<>();
 
   /// The pending attempts to connect: at most the oldest and the newest one. The oldest one is
   /// kept, because it may only be slow.
   private final Deque<Dial> dials = new ArrayDeque<>();
 
-  private Transport.@Nullable Connection connection;
+  private @Nullable Link link;
+
+  /// The connection that `link` has just replaced, until it is judged.
+  private @Nullable Link former;
+
+  private Loop.Timer verdict = Loop.Timer.NONE;
   private Loop.Timer timer = Loop.Timer.NONE;
   private long lastDial = -Loop.FOREVER;
   private long lastProbe = -Loop.FOREVER;
@@ -54,6 +63,11 @@ final class Endpoint {
 
   String address() {
     return address;
+  }
+
+  /// Returns the error for a call to which this endpoint has not answered in time.
+  CallError late() {
+    return CallError.late(transport.describe(address));
   }
 
   /// Returns the endpoint's address as a URL with a scheme, which is the form in which members
@@ -96,15 +110,6 @@ final class Endpoint {
         : Math.max(sentAt, heardAt) + Math.max(MIN_SILENCE, SILENT_ANSWER_TIMES * usualNanos);
   }
 
-  /// Lets later calls use a new connection if the present one has delivered nothing since the given
-  /// time. The calls on the old connection continue.
-  void replaceIfSilentSince(long time) {
-    if (connection != null && heardAt < time) {
-      connection.close();
-      connection = null;
-    }
-  }
-
   /// Returns whether the caller may probe this endpoint. While the endpoint does not answer, that
   /// is true once per interval, so that all groups share the probes.
   boolean claimProbe(long interval) {
@@ -120,11 +125,17 @@ final class Endpoint {
   }
 
   /// Returns a connection that is ready. A caller that stops waiting fails the promise.
-  Promise<Transport.Connection> connect() {
-    if (connection != null && connection.isReady()) {
-      return Promise.of(connection);
+  ///
+  /// A silent connection is used until another one is ready, because a node at its limit of
+  /// connections accepts no other.
+  Promise<Link> connect() {
+    if (link != null && link.connection().isReady()) {
+      if (link.isSilent() && !link.hasCalls()) {
+        planDial();
+      }
+      return Promise.of(link);
     }
-    var waiter = new Promise<Transport.Connection>();
+    var waiter = new Promise<Link>();
     waiters.add(waiter);
     waiter.whenEnded(() -> waiters.remove(waiter));
     if (waiters.size() == 1) {
@@ -139,13 +150,45 @@ final class Endpoint {
   }
 
   private void dial() {
-    if (!waiters.isEmpty()) {
-      if (dials.size() > 1) {
-        dials.removeLast().pending.close();
-      }
-      dials.addLast(new Dial());
-      lastDial = loop.nanos();
-      planDial();
+    if (!waiters.isEmpty() || (link != null && link.isSilent() && link.hasCalls())) {
+      dialNow();
+    }
+  }
+
+  private void dialNow() {
+    if (dials.size() > 1) {
+      dials.removeLast().pending.close();
+    }
+    dials.addLast(new Dial());
+    lastDial = loop.nanos();
+    planDial();
+  }
+
+  /// Begins to use a connection that has become ready.
+  private Link adopt(Transport.Connection ready) {
+    judgeFormer();
+    former = link;
+    if (former != null) {
+      former.connection().close();
+      verdict = loop.after(GRACE, this::judgeFormer);
+    }
+    var fresh = new Link(loop, ready, () -> SILENT_ANSWER_TIMES * usualNanos, this::onSilent);
+    link = fresh;
+    return fresh;
+  }
+
+  private void onSilent(Link silent) {
+    if (silent.equals(link)) {
+      dialNow();
+    }
+  }
+
+  private void judgeFormer() {
+    verdict.cancel();
+    var judged = former;
+    former = null;
+    if (judged != null) {
+      judged.judge();
     }
   }
 
@@ -154,21 +197,30 @@ final class Endpoint {
 
     private void onReady() {
       if (dials.remove(this)) {
-        close();
-        connection = pending;
-        takeWaiters().forEach(each -> each.complete(pending));
+        endDials();
+        if (link == null || !link.connection().isReady() || link.isSilent()) {
+          var fresh = adopt(pending);
+          takeWaiters().forEach(each -> each.complete(fresh));
+        } else {
+          pending.close(); // the silent connection has answered meanwhile
+        }
       }
     }
 
     private void onFailure(CallError why) {
       if (dials.contains(this)) {
-        close();
+        endDials();
+        if (link != null && !link.connection().isReady()) {
+          link.connection().close();
+        } else if (link != null) {
+          timer = loop.after(REDIAL_INTERVAL, Endpoint.this::dial);
+        }
         takeWaiters().forEach(each -> each.fail(why));
       }
     }
   }
 
-  private List<Promise<Transport.Connection>> takeWaiters() {
+  private List<Promise<Link>> takeWaiters() {
     var taken = List.copyOf(waiters);
     waiters.clear();
     return taken;
@@ -184,12 +236,22 @@ final class Endpoint {
 
   /// Closes the connection and ends all attempts to connect.
   void close() {
+    endDials();
+    verdict.cancel();
+    if (former != null) {
+      former.endWatch();
+      former = null;
+    }
+    if (link != null) {
+      link.endWatch();
+      link.connection().close();
+      link = null;
+    }
+  }
+
+  private void endDials() {
     timer.cancel();
     dials.forEach(each -> each.pending.close());
     dials.clear();
-    if (connection != null) {
-      connection.close();
-      connection = null;
-    }
   }
 }

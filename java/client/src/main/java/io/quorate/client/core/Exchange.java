@@ -1,5 +1,6 @@
 package io.quorate.client.core;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.connection.Headers;
@@ -21,6 +22,9 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   private final Login.Pass pass;
   private final int endpoint;
   private final Endpoint node;
+  private final Link link;
+  private final Loop loop;
+  private final boolean isRepeatable;
   private final boolean isUnary;
   private final boolean isAboutGroup;
   private final Instants sent;
@@ -32,24 +36,41 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   private @Nullable Status status;
   private boolean isOutdated;
   private boolean isForwarded;
+  private boolean isUnanswered = true;
+  private boolean wasOnDeadConnection;
 
+  /// The size of the first request if it is large, and otherwise 0.
+  private int largeBytes;
+
+  /// The last time at which the large request was seen waiting in this process.
+  private long leftAt;
+
+  private long progressAt = -Loop.FOREVER;
+
+  /// Opens a call.
+  ///
+  /// @param isRepeatable whether the request may be sent again if its connection dies
   Exchange(
       Task task,
       int endpoint,
-      Transport.Connection connection,
+      Link link,
+      boolean isRepeatable,
       MethodDescriptor<Q, A> method,
       Map<String, String> requestMetadata,
       Login.Pass pass) {
     this.login = task.core().login();
     this.pass = pass;
+    this.link = link;
+    this.loop = task.core().loop();
+    this.isRepeatable = isRepeatable;
     this.group = task.group();
     this.namespace = task.view().namespace();
     this.endpoint = endpoint;
     this.node = task.core().endpoints().get(endpoint);
     this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
     this.isAboutGroup = !AdminSessions.isOwn(method);
-    this.sent = Instants.now(task.core().loop());
-    this.sender = connection.open(method, withToken(requestMetadata, pass.token()), this);
+    this.sent = Instants.now(loop);
+    this.sender = link.connection().open(method, withToken(requestMetadata, pass.token()), this);
   }
 
   private static Map<String, String> withToken(Map<String, String> metadata, String token) {
@@ -96,8 +117,56 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
 
   void send(Q request) {
     if (status == null) {
-      sender.send(namespace == null ? request : namespace.addTo(request));
+      var whole = namespace == null ? request : namespace.addTo(request);
+      sender.send(whole);
+      if (isUnanswered
+          && whole instanceof MessageLite message
+          && message.getSerializedSize() > Transport.LARGE_BYTES) {
+        largeBytes = message.getSerializedSize();
+        leftAt = loop.nanos();
+      }
+      link.onSent(this);
     }
+  }
+
+  boolean isUnanswered() {
+    return isUnanswered;
+  }
+
+  int unansweredLargeBytes() {
+    return isUnanswered ? largeBytes : 0;
+  }
+
+  /// The time until which the request may still be leaving, or at which a part of its answer last
+  /// arrived. A request that waits in this process counts as leaving for as long as its connection
+  /// shows signs of life.
+  ///
+  /// @param mostBacklog the longest time to allow for bytes in buffers that the client cannot see
+  long movesUntil(long mostBacklog) {
+    if (largeBytes == 0) {
+      return progressAt;
+    } else if (sender.isSending()) {
+      leftAt = Math.max(leftAt, link.heardAt());
+    }
+    return Math.max(progressAt, leftAt + Math.min(link.backlog(), mostBacklog));
+  }
+
+  /// Ends the call because its connection is dead. A request that must not be repeated keeps
+  /// waiting, because nothing else can give it an answer.
+  void onDeadConnection() {
+    if (status == null && (isRepeatable || !isUnanswered)) {
+      cancel();
+      wasOnDeadConnection = true;
+      var end =
+          Status.UNAVAILABLE.withDescription(
+              "lost the connection to %s: it has fallen silent".formatted(node.address()));
+      status = end;
+      reportEnd(end);
+    }
+  }
+
+  boolean wasOnDeadConnection() {
+    return wasOnDeadConnection;
   }
 
   void halfClose() {
@@ -118,8 +187,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   /// Returns the next response within the deadline of a task. The call must be one that changes
   /// nothing.
   public Promise<Optional<A>> next(Task task) {
-    Promise<Optional<A>> result =
-        task.promise(() -> CallError.late(task.core().endpoints().get(endpoint).address()));
+    Promise<Optional<A>> result = task.promise(node::late);
     next().handle(result::complete, why -> result.fail(why.with(CallError.Effect.NONE)));
     return result;
   }
@@ -128,13 +196,26 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   public void cancel() {
     if (status == null) {
       status = Status.CANCELLED;
+      link.onEnd(this);
       sender.cancel();
     }
   }
 
+  private void onHeard() {
+    node.onHeard();
+    link.onHeard();
+  }
+
+  @Override
+  public void onProgress() {
+    onHeard();
+    progressAt = loop.nanos();
+  }
+
   @Override
   public void onResponse(A response) {
-    node.onHeard();
+    onHeard();
+    isUnanswered = false;
     var header = isAboutGroup ? GroupState.header(response) : null;
     if (status == null && header != null) {
       isOutdated = !group.observe(header);
@@ -158,7 +239,8 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   @Override
   public void onClose(Status end, Function<String, @Nullable String> responseMetadata) {
     if (status == null) {
-      node.onHeard();
+      onHeard();
+      link.onEnd(this);
       status = end;
       metadata = responseMetadata;
       reportEnd(end);

@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 /// The [Session]s of a client in one group, which share one lease. The pool opens at the first
 /// write, grows with the writes that are under way, and ends when the client no longer writes.
 final class SessionPool implements TrustedLease.User, NumberedWrite.Source {
-  private static final long LEASE_SECONDS = 30;
+  private static final long MIN_LEASE_SECONDS = 30;
+
+  /// The limit of a lease's TTL, because the sessions of a client that has crashed last as long.
+  private static final long MAX_LEASE_SECONDS = 7_200;
 
   /// The period after which the pool checks whether it is still used. The pool ends after one or
   /// two such periods without a write, because its lease keeps the group from sleeping (quiescing).
@@ -47,12 +50,19 @@ final class SessionPool implements TrustedLease.User, NumberedWrite.Source {
   /// Opens the first session together with its lease, in one call.
   static Promise<SessionPool> open(Task task, Consumer<CallError> onRetry) {
     var call =
-        opening(task, OpenSessionRequest.newBuilder().setTtl(LEASE_SECONDS)).onRetry(onRetry);
+        opening(task, OpenSessionRequest.newBuilder().setTtl(leaseSeconds(task.view())))
+            .onRetry(onRetry);
     return call.start()
         .then(opened ->
             TrustedLease.adopt(task, opened.getLeaseId(), opened.getTtl(), call.exchange().sent())
                 .map(lease -> Promise.of(new SessionPool(lease, task.view(), opened.getSession())))
                 .orElseGet(() -> open(task, onRetry)));
+  }
+
+  /// The TTL with which a session outlasts the retries of a write, even if only this client is cut
+  /// off. Up to a third of the TTL has passed when the renewals begin to fail.
+  private static long leaseSeconds(View view) {
+    return Math.min(MIN_LEASE_SECONDS + 2 * (view.retryFor() / Loop.SECOND), MAX_LEASE_SECONDS);
   }
 
   private static Call<OpenSessionRequest, OpenSessionResponse> opening(
@@ -77,6 +87,9 @@ final class SessionPool implements TrustedLease.User, NumberedWrite.Source {
   @Override
   public void onWriteEnd() {
     admitWaiters();
+    if (!isUsable()) {
+      endIfIdle();
+    }
   }
 
   @Override
@@ -87,6 +100,13 @@ final class SessionPool implements TrustedLease.User, NumberedWrite.Source {
   @Override
   public void onLost() {
     admitWaiters();
+    endIfIdle();
+  }
+
+  /// The lease must stay while a write is open, because its session knows the write's outcome.
+  @Override
+  public boolean delaysRevocation() {
+    return true;
   }
 
   @Override

@@ -49,9 +49,10 @@ public final class SharedResource<T> {
     Creation(Task first) {
       // The creation uses the first caller's timeout, which decides how soon the next node is
       // tried.
-      long timeout = first.view().timeout();
-
-      own = first.core().begin(first.view().inBackground().within(timeout)).endless();
+      // Its time for retries decides how long a session lasts.
+      var view = first.view();
+      var background = view.inBackground().within(view.timeout()).retryingFor(view.retryFor());
+      own = first.core().begin(background).endless();
     }
 
     Promise<T> join(Task task) {

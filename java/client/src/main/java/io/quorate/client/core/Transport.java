@@ -14,11 +14,19 @@ public interface Transport {
   /// other side has retired the connection, and has certainly not processed this call.
   String UNPROCESSED = "quorate-unprocessed";
 
+  /// A request above this size is *large*: it may need a notable time on a narrow link.
+  int LARGE_BYTES = 32 << 10;
+
   /// Makes one attempt to connect.
   ///
   /// @param address host and port, after `https://` for TLS
   /// @param onFailure receives `UNAUTHENTICATED` if the two sides disagree about TLS
   Connection connect(String address, Runnable onReady, Consumer<CallError> onFailure);
+
+  /// Names an address in an error. The name includes a proxy through which the address is reached.
+  default String describe(String address) {
+    return address;
+  }
 
   /// A connection to one node. It never reconnects.
   interface Connection {
@@ -28,6 +36,11 @@ public interface Transport {
     <Q, A> Sender<Q> open(
         MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver);
 
+    /// Asks the other side for a sign of life, which needs neither a login nor a quorum.
+    ///
+    /// @return an action after which `onAnswer` is not called any more
+    Runnable ping(Runnable onAnswer);
+
     /// Closes the connection as soon as its calls have ended.
     void close();
   }
@@ -35,6 +48,12 @@ public interface Transport {
   /// The client's side of a gRPC call.
   interface Sender<Q> {
     void send(Q request);
+
+    /// Whether a part of a large request still waits in this process, because the link is narrow or
+    /// the node has no room for it yet.
+    default boolean isSending() {
+      return false;
+    }
 
     /// Tells the node that no further request follows.
     void halfClose();
@@ -48,6 +67,9 @@ public interface Transport {
   /// Receives the node's side of a gRPC call.
   interface Receiver<A> {
     void onResponse(A response);
+
+    /// Called when a further part of a long response has arrived.
+    default void onProgress() {}
 
     /// Called when the gRPC call has ended.
     ///

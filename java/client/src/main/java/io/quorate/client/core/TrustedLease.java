@@ -27,6 +27,11 @@ public final class TrustedLease {
 
     void onLost();
 
+    /// Whether a lost lease is revoked only after this user has left it, however long that takes.
+    default boolean delaysRevocation() {
+      return false;
+    }
+
     /// Called when the program is about to end. The exit waits for the returned promise.
     default Promise<Done> onExit() {
       return Promise.done();
@@ -180,7 +185,7 @@ public final class TrustedLease {
     if (!isOver) {
       long rest = Math.max(timeUntil(1), (long) (ttl * (1 - TRUSTED_SHARE)));
       end();
-      if (revocation == null) {
+      if (revocation == null && users.stream().noneMatch(User::delaysRevocation)) {
         timer = core.begin(life.view()).after(users.isEmpty() ? 0 : rest, this::discard);
       }
     }

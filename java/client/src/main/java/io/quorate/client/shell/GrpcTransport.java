@@ -1,14 +1,18 @@
 package io.quorate.client.shell;
 
-import io.grpc.CallOptions;
+import com.google.protobuf.Empty;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
+import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ProxiedSocketAddress;
 import io.grpc.Status;
+import io.grpc.internal.GrpcUtil;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeResponse;
@@ -17,9 +21,14 @@ import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.tls.Certificates;
 import io.quorate.client.core.CallError;
+import io.quorate.client.core.Done;
 import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
 import io.quorate.client.core.Transport;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
@@ -50,6 +59,14 @@ public final class GrpcTransport implements Transport {
   /// The interval at which the certificates of connected nodes are checked for a revocation.
   private static final long REVOCATION_CHECK = 2 * Loop.SECOND;
 
+  private static final MethodDescriptor<Empty, Empty> HEALTH_CHECK =
+      MethodDescriptor.newBuilder(
+              ProtoUtils.marshaller(Empty.getDefaultInstance()),
+              ProtoUtils.marshaller(Empty.getDefaultInstance()))
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName("grpc.health.v1.Health/Check")
+          .build();
+
   private final NettyLoop loop;
   private final Executor lookups;
   private final boolean sharesStreams;
@@ -71,6 +88,9 @@ public final class GrpcTransport implements Transport {
 
   /// The certificates that the node of each open channel has shown.
   private final Map<ManagedChannel, List<X509Certificate>> shown = new ConcurrentHashMap<>();
+
+  /// The proxy that gRPC has chosen for an endpoint, by the endpoint's address.
+  private final Map<String, SocketAddress> proxies = new ConcurrentHashMap<>();
 
   /// Creates the gRPC transport of a client.
   ///
@@ -112,7 +132,7 @@ public final class GrpcTransport implements Transport {
     // The brackets and the zone of an IPv6 address must be escaped in a URI.
     var target = "dns:///" + address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
     return NettyChannelBuilder.forTarget(target)
-        .eventLoopGroup(loop.group())
+        .eventLoopGroup(loop.thread())
         .channelType(NioSocketChannel.class)
         .directExecutor()
         .offloadExecutor(lookups)
@@ -140,6 +160,26 @@ public final class GrpcTransport implements Transport {
       connection.begin();
     }
     return connection;
+  }
+
+  @Override
+  public String describe(String address) {
+    return proxies.get(address) instanceof InetSocketAddress proxy
+        ? "%s through the JVM's proxy %s:%s"
+            .formatted(address, proxy.getHostString(), proxy.getPort())
+        : address;
+  }
+
+  /// Chooses the proxy for a target as gRPC does, and remembers it for [#describe].
+  private @Nullable ProxiedSocketAddress proxyFor(String address, SocketAddress target)
+      throws IOException {
+    var chosen = GrpcUtil.DEFAULT_PROXY_DETECTOR.proxyFor(target);
+    if (chosen instanceof HttpConnectProxiedSocketAddress proxied) {
+      proxies.put(address, proxied.getProxyAddress());
+    } else {
+      proxies.remove(address);
+    }
+    return chosen;
   }
 
   /// Closes all connections, and waits briefly until they have ended. Must not be called on the
@@ -255,7 +295,7 @@ public final class GrpcTransport implements Transport {
         if (context != null) {
           builder.useTransportSecurity().sslContext(context.ssl());
         }
-        var built = builder.build();
+        var built = builder.proxyDetector(target -> proxyFor(address, target)).build();
         channel = built;
         channels.add(built);
         awaitChange(built, built.getState(true));
@@ -341,35 +381,54 @@ public final class GrpcTransport implements Transport {
       var headers = new Metadata();
       metadata.forEach((name, value) -> headers.put(key(name), value));
       var used = Objects.requireNonNull(channel);
-      var call = used.newCall(method, CallOptions.DEFAULT);
-      call.start(
-          new ClientCall.Listener<>() {
-            @Override
-            public void onHeaders(Metadata received) {
-              noteCertificates(used, call);
+      return new GrpcCall<>(
+          used,
+          method,
+          headers,
+          loop,
+          receiver,
+          call -> noteCertificates(used, call),
+          (status, trailers) -> {
+            if (Failures.isUnprocessed(status, method.getType().clientSendsOneMessage())) {
+              trailers.put(key(UNPROCESSED), "true");
             }
+            var described =
+                status.isOk()
+                    ? status
+                    : Failures.withReason(
+                        Failures.describe(status, describe(address)), trailers.get(REASON));
+            loop.execute(() -> receiver.onClose(described, name -> trailers.get(key(name))));
+          });
+    }
 
-            @Override
-            public void onMessage(A response) {
-              loop.execute(() -> receiver.onResponse(response));
-            }
+    /// Calls gRPC's service for health checks, because gRPC offers no access to the pings of
+    /// HTTP/2. Any end of the call is an answer, so the other side need not have that service.
+    @Override
+    public Runnable ping(Runnable onAnswer) {
+      var answer = new Promise<Done>();
+      answer.handle(done -> onAnswer.run(), cancelled -> {});
+      var call =
+          openStream(
+              HEALTH_CHECK,
+              Map.of(),
+              new Receiver<Empty>() {
+                @Override
+                public void onResponse(Empty response) {}
 
-            @Override
-            public void onClose(Status status, Metadata trailers) {
-              noteCertificates(used, call);
-              if (Failures.isUnprocessed(status, method.getType().clientSendsOneMessage())) {
-                trailers.put(key(UNPROCESSED), "true");
-              }
-              var described =
-                  status.isOk()
-                      ? status
-                      : Failures.withReason(
-                          Failures.describe(status, address), trailers.get(REASON));
-              loop.execute(() -> receiver.onClose(described, name -> trailers.get(key(name))));
-            }
-          },
-          headers);
-      return new GrpcSender<>(call);
+                @Override
+                public void onClose(Status status, Function<String, @Nullable String> metadata) {
+                  answer.complete(Done.DONE);
+                }
+              });
+      call.requestNext();
+      call.send(Empty.getDefaultInstance());
+      call.halfClose();
+      return () -> {
+        if (!answer.hasEnded()) {
+          answer.fail(CallError.INTERRUPTED);
+          call.cancel();
+        }
+      };
     }
 
     @Override
@@ -388,28 +447,6 @@ public final class GrpcTransport implements Transport {
     var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     if (session != null) {
       shown.computeIfAbsent(channel, unknown -> Certificates.chainOf(session));
-    }
-  }
-
-  private record GrpcSender<Q>(ClientCall<Q, ?> call) implements Sender<Q> {
-    @Override
-    public void send(Q request) {
-      call.sendMessage(request);
-    }
-
-    @Override
-    public void halfClose() {
-      call.halfClose();
-    }
-
-    @Override
-    public void requestNext() {
-      call.request(1);
-    }
-
-    @Override
-    public void cancel() {
-      call.cancel("closed by the client", null);
     }
   }
 }

@@ -7,6 +7,8 @@ import io.grpc.Status;
 import io.quorate.api.connection.Headers;
 import io.quorate.client.InProcessPort;
 import io.quorate.client.core.CallError;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Promise;
 import io.quorate.client.core.Transport;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayDeque;
@@ -49,6 +51,11 @@ public final class InProcessTransport implements Transport {
     return new Direct(port.get());
   }
 
+  @Override
+  public String describe(String address) {
+    return others.describe(address);
+  }
+
   /// Cancels the calls that are still open, as closing a network connection would. Any thread may
   /// call this method.
   public void close() {
@@ -73,6 +80,15 @@ public final class InProcessTransport implements Transport {
       var call = new OpenCall<>(port, method, metadata, receiver);
       open.add(call);
       return call;
+    }
+
+    /// Answers at once, because no network can lose this connection.
+    @Override
+    public Runnable ping(Runnable onAnswer) {
+      var answer = new Promise<Done>();
+      answer.handle(done -> onAnswer.run(), cancelled -> {});
+      loop.execute(() -> answer.complete(Done.DONE));
+      return () -> answer.fail(CallError.INTERRUPTED);
     }
 
     /// Does nothing, because this connection has no resources but its calls.

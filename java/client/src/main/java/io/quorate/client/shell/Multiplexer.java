@@ -143,6 +143,7 @@ final class Multiplexer {
     private Runnable cancellation = () -> {};
     private boolean isWrite;
     private boolean isPlain;
+    private @Nullable Sender<Q> plain;
 
     KeyValueCall(
         MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
@@ -192,6 +193,7 @@ final class Multiplexer {
 
     private void sendPlain(Q request) {
       var plain = streams.open(method, metadata, this);
+      this.plain = plain;
       cancellation = plain::cancel;
       plain.requestNext();
       plain.send(request);
@@ -207,6 +209,16 @@ final class Multiplexer {
           held.remove().run();
         }
       }
+    }
+
+    @Override
+    public boolean isSending() {
+      return plain != null && plain.isSending();
+    }
+
+    @Override
+    public void onProgress() {
+      receiver.onProgress();
     }
 
     /// Does nothing, because sending the only request has already half-closed the call.
@@ -308,6 +320,13 @@ final class Multiplexer {
         hasEnded = true;
         sender.cancel();
       }
+    }
+
+    /// Tells all open calls of a large response, because it belongs to one of them, and the others
+    /// wait behind it.
+    @Override
+    public void onProgress() {
+      calls.values().forEach(Receiver::onProgress);
     }
 
     @Override

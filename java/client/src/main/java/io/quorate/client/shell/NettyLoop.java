@@ -1,13 +1,15 @@
 package io.quorate.client.shell;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.client.core.Loop;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -15,10 +17,14 @@ import java.util.function.Consumer;
 /// The event loop of a client. One thread runs both the client's core and its sockets, so that a
 /// call needs no hand-off between threads.
 public final class NettyLoop implements Loop, Executor {
-  private final EventLoopGroup group =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("quorate-client", true), NioIoHandler.newFactory());
-  private final EventLoop thread = group.next();
+  private final Set<Thread> started = ConcurrentHashMap.newKeySet();
+  private final ThreadFactory threads = new DefaultThreadFactory("quorate-client", true);
+
+  /// The loop has no group, because a group reports its end through a further thread of Netty,
+  /// which would outlive the client.
+  private final EventLoop thread =
+      new SingleThreadIoEventLoop(null, (ThreadFactory) this::newThread, NioIoHandler.newFactory());
+
   private final long origin = System.nanoTime();
   private final Consumer<Throwable> onCrash;
 
@@ -29,8 +35,14 @@ public final class NettyLoop implements Loop, Executor {
     this.onCrash = onCrash;
   }
 
-  EventLoopGroup group() {
-    return group;
+  private Thread newThread(Runnable work) {
+    var created = threads.newThread(work);
+    started.add(created);
+    return created;
+  }
+
+  EventLoop thread() {
+    return thread;
   }
 
   @Override
@@ -80,7 +92,9 @@ public final class NettyLoop implements Loop, Executor {
     }
   }
 
+  /// Stops the loop, and waits until its thread has ended.
   public void stop() {
-    group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
+    var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    CallbackThreads.awaitEnd(started);
   }
 }

@@ -8,7 +8,9 @@ import io.grpc.Status;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.client.core.CallError;
+import io.quorate.client.core.Done;
 import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
 import io.quorate.client.core.Transport;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
@@ -33,9 +35,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The connections of a [SimulatedClient]. Like TCP, each delivers in order or breaks. A silent
-/// link holds messages back, so a request may arrive long after its client has given up.
+/// link holds messages back, so a request may arrive long after its client has given up. A
+/// connection may also die without an error, and the link may be narrow.
 public final class ClientNetwork implements Transport {
   private static final long LATENCY = 200_000;
+
+  /// The size of the parts in which a response arrives, as in HTTP/2.
+  private static final int FRAME_BYTES = 16 << 10;
+
+  /// The bytes that the client's kernel takes before they leave.
+  private static final int SEND_BUFFER_BYTES = 128 << 10;
+
   public static final Status BROKEN = Status.UNAVAILABLE.withDescription("lost the connection");
 
   /// Observes the messages that the client sends and receives.
@@ -78,6 +88,14 @@ public final class ClientNetwork implements Transport {
   /// The round-trip time from the client to each distant host, by the id of the host.
   private final Map<Long, Long> roundTrips = new TreeMap<>();
 
+  /// The bytes per second that the client's link carries in each direction while it is narrow.
+  private long rate;
+
+  /// The times until which the narrow link is busy with earlier bytes, in each direction.
+  private long uplinkFreeAt;
+
+  private long downlinkFreeAt;
+  private long narrowUntil;
   private Tap tap = new Tap() {};
   private boolean hidesOwnServices;
   private boolean isForbidden;
@@ -128,12 +146,32 @@ public final class ClientNetwork implements Transport {
     List.copyOf(sockets).forEach(Socket::onBreak);
   }
 
+  /// Lets all open connections die without an error, as when a gateway loses its state. New
+  /// connections work.
+  public void forgetConnections() {
+    sockets.forEach(socket -> socket.isForgotten |= socket.isReady);
+  }
+
+  /// Makes all connections share a narrow link for the given time.
+  public void narrow(long bytesPerSecond, long nanos) {
+    rate = bytesPerSecond;
+    narrowUntil = now() + nanos;
+  }
+
+  private long transferTime(long bytes) {
+    return now() < narrowUntil ? bytes * Loop.SECOND / rate : 0;
+  }
+
   /// Injects one random fault of the connections, which lasts at most `most` nanoseconds.
   public void disturb(long most) {
     if (draw.chance(0.2)) {
       reset();
     } else if (draw.chance(0.2)) {
       cutOff(draw.below(most));
+    } else if (draw.chance(0.1)) {
+      forgetConnections();
+    } else if (draw.chance(0.1)) {
+      narrow((long) draw.magnitude(20_000, 1_000_000), draw.below(most));
     } else {
       silence(draw.pick(world.hosts()), draw.pick(List.of(Fault.Way.values())), draw.below(most));
     }
@@ -181,6 +219,7 @@ public final class ClientNetwork implements Transport {
     private boolean isReady;
     private boolean isClosed;
     private boolean isBroken;
+    private boolean isForgotten;
 
     Socket(SimulatedHost host, Consumer<CallError> onRefusal) {
       this.host = host;
@@ -210,6 +249,9 @@ public final class ClientNetwork implements Transport {
     }
 
     private void toHost(Runnable event) {
+      if (isForgotten) {
+        return;
+      }
       long start = Math.max(now(), requestsHeld.getOrDefault(host.id(), 0L));
       lastRequest = Math.max(lastRequest, start + latency());
       lastArrival = Math.max(lastArrival, lastRequest);
@@ -234,10 +276,37 @@ public final class ClientNetwork implements Transport {
               lastResponse,
               () ->
                   onClient.accept(() -> {
-                    if (!isBroken) {
+                    if (!isBroken && !isForgotten) {
                       event.run();
                     }
                   }));
+    }
+
+    /// Queues the bytes of a request on the narrow link, and returns when the last one has left.
+    long upload(long bytes) {
+      uplinkFreeAt = Math.max(uplinkFreeAt, now()) + transferTime(bytes);
+      lastRequest = Math.max(lastRequest, uplinkFreeAt);
+      return uplinkFreeAt;
+    }
+
+    /// Queues the bytes of a response on the narrow link, and reports each frame as it arrives.
+    void download(long bytes, Runnable onProgress) {
+      for (long done = 0; done < bytes && transferTime(bytes) > 0; done += FRAME_BYTES) {
+        toClient(onProgress);
+        downlinkFreeAt =
+            Math.max(downlinkFreeAt, host.trueTime())
+                + transferTime(Math.min(FRAME_BYTES, bytes - done));
+        lastResponse = Math.max(lastResponse, downlinkFreeAt);
+      }
+    }
+
+    @Override
+    public Runnable ping(Runnable onAnswer) {
+      check(!isForbidden, "K7", "a closed client pings");
+      var answer = new Promise<Done>();
+      answer.handle(_ -> onAnswer.run(), _ -> {});
+      toNode(() -> toClient(() -> answer.complete(Done.DONE)));
+      return () -> answer.fail(CallError.INTERRUPTED);
     }
 
     void onBreak() {
@@ -304,6 +373,9 @@ public final class ClientNetwork implements Transport {
     private int allowed;
     private boolean isOver;
 
+    /// When the rest of the request fits into the kernel's buffer.
+    private long bufferedAt;
+
     OpenCall(
         Socket socket, MethodDescriptor<Q, A> method, Rpc.Metadata metadata, Receiver<A> receiver) {
       this.socket = socket;
@@ -314,8 +386,22 @@ public final class ClientNetwork implements Transport {
           new ServedCall(
               method.getFullMethodName(),
               caller.stamp().apply(metadata),
-              response -> arrive(() -> responses.addLast(response)),
+              response -> {
+                socket.download(response.length(), this::onProgress);
+                arrive(() -> responses.addLast(response));
+              },
               status -> arrive(() -> end = status));
+    }
+
+    private void onProgress() {
+      if (!isOver) {
+        receiver.onProgress();
+      }
+    }
+
+    @Override
+    public boolean isSending() {
+      return now() < bufferedAt;
     }
 
     boolean isAwaited() {
@@ -359,6 +445,7 @@ public final class ClientNetwork implements Transport {
           .trace()
           .line(() -> "a client sends %s to %s".formatted(method.getFullMethodName(), socket.host));
       var bytes = Bytes.of(((MessageLite) request).toByteArray());
+      bufferedAt = socket.upload(bytes.length()) - transferTime(SEND_BUFFER_BYTES);
       boolean isHidden = hidesOwnServices && method.getFullMethodName().startsWith("quorate.");
       socket.toNode(() ->
           served.onRequest(
