@@ -28,6 +28,7 @@ import io.quorate.server.zookeeper.FourLetterWords;
 import io.quorate.server.zookeeper.ZooKeeperPort;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import io.quorate.services.directory.TakeoverService;
+import io.quorate.services.rpc.Entry;
 import io.quorate.services.zookeeper.TreeService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -63,6 +64,7 @@ final class ClientListeners {
   private final AccountTree accounts;
 
   private final Takeovers takeovers;
+  private volatile Entry entry = Entry.OPEN;
   private volatile @Nullable ClientPort grpc;
   private volatile @Nullable DirectPort direct;
   private volatile @Nullable ZooKeeperPort zooKeeper;
@@ -79,7 +81,7 @@ final class ClientListeners {
     this.listeners =
         new ConnectionLimit(
             ConnectionLimit.below(ProcessFacts.maxOpenFiles()),
-            channel -> ClientConnection.add(channel, accounts, loops));
+            channel -> ClientConnection.add(channel, accounts, entry, loops));
     this.sasl = sasl;
     this.tls = tls;
     this.config = config;
@@ -118,7 +120,8 @@ final class ClientListeners {
     var services =
         new RpcServices(
             started.rpcs(), calls, loop::take, loops, accounts, config.tls().client().certAuth());
-    started.groups().ifPresent(groups -> services.identifyBy(groups.authorizer()::identify));
+    started.groups().ifPresent(groups -> entry = groups.calls());
+    services.enterBy(entry);
     if (config.gateway().enabled()) {
       gateway = new Gateway(services, config.calls().maxRequestBytes());
       gateway.turnAwayWhile(turnsAway);

@@ -9,7 +9,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Version;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.services.ServiceWiring;
-import io.quorate.services.auth.TreeGuard;
+import io.quorate.services.calls.TreeGuard;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.SlowCalls;

@@ -2,7 +2,7 @@ package io.quorate.server;
 
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.quorate.server.rpc.NextIteration;
+import io.quorate.server.pacing.NextIteration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -5,6 +5,7 @@
 /// | --- | --- |
 /// | `config` | flags, variables and the configuration file |
 /// | `rpc`, `http` | the client port, and the pages for health and metrics |
+/// | `pacing` | what one iteration of a loop does for one client |
 /// | `net` | links to other nodes |
 /// | `disk`, `rocksdb` | files and storage |
 /// | `metrics` | what `/metrics` shows |
@@ -40,7 +41,7 @@
 /// | --- | --- |
 /// | Does a node warm up before it starts? | `warmup/WarmUpTime` |
 /// | How does a call that does not come through gRPC behave? | `rpc/ImitatedCall` |
-/// | How much does a loop read, send, cancel and run in one iteration? | `rpc/InputTurns`, `rpc/OutputTurns`, `rpc/CancelTurns`, `http/MetricsPage`, `BalancedLoop` |
+/// | How much does a loop read, send, cancel and run in one iteration? | The classes in `pacing` |
 /// | Is a certificate revoked? | `tls/KnownRevocations` keeps the revocations, and `services/auth/SharedRevocations` shares them. |
 @NullMarked
 package io.quorate.server;

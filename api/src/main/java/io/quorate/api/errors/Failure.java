@@ -345,12 +345,9 @@ public enum Failure {
   BAD_TRANSFEREE(Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"),
   TRANSFER_TIMED_OUT(Code.UNKNOWN, "etcdserver: request timed out, leader transfer took too long"),
   TOO_MANY_WAITING_READS(Code.UNAVAILABLE, "quorate: too many reads wait for a revision"),
+  /// Only nodes of 0.9.0 send this. Later ones let the stream wait.
   GROUP_JUST_STARTED(
       Code.UNAVAILABLE, "quorate: the group has just started on this node: try again"),
-  TOO_MANY_WAITING_RESPONSES(
-      Code.RESOURCE_EXHAUSTED,
-      "quorate: too many large responses are waiting for their clients: request key order or a"
-          + " limit"),
   TOO_MANY_LONG_KEYS(
       Code.RESOURCE_EXHAUSTED,
       "quorate: this node has no memory for more keys above 32 KiB: use shorter keys, delete and"

@@ -15,30 +15,22 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 ///
 /// @param errors the failed calls, and the loss of the lease
 public record Bystander(double p50Millis, double p99Millis, List<String> errors) {
-  public static final int PER_SECOND = 100;
+  private static final int PER_SECOND = 100;
 
   /// Observes a tenant that makes [#PER_SECOND] calls per second.
   ///
   /// @param tenant a tenant whose keys have been [filled][Tenant#fill]
   public static Bystander observe(Tenant tenant, Duration length) throws InterruptedException {
-    return observe(tenant, length, PER_SECOND);
-  }
-
-  /// Observes a tenant for the given time.
-  ///
-  /// @param perSecond the number of the tenant's puts and lists in each second
-  public static Bystander observe(Tenant tenant, Duration length, int perSecond)
-      throws InterruptedException {
     var errors = new ConcurrentLinkedQueue<String>();
     var renew = tenant.lease(5, () -> errors.add("the lease was lost"));
     var logins = new ArrayList<CompletableFuture<?>>();
-    long requests = length.toSeconds() * perSecond;
+    long requests = length.toSeconds() * PER_SECOND;
     var result =
-        new Generator(perSecond * 30, Duration.ofSeconds(1).dividedBy(perSecond))
+        new Generator(PER_SECOND * 30, Duration.ofSeconds(1).dividedBy(PER_SECOND))
             .run(
                 number -> number < requests,
                 number -> {
-                  if (number % perSecond == 0) {
+                  if (number % PER_SECOND == 0) {
                     renew.run();
                   }
                   if (number == requests / 2) {

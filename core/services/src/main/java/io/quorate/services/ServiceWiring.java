@@ -13,13 +13,14 @@ import io.quorate.node.settings.Protocols;
 import io.quorate.services.auth.AuthPorts;
 import io.quorate.services.auth.Authorizer;
 import io.quorate.services.auth.MinPolicyVersions;
-import io.quorate.services.auth.TreeGuard;
 import io.quorate.services.backup.BackupService;
 import io.quorate.services.backup.LogService;
 import io.quorate.services.backup.OlderEntries;
 import io.quorate.services.backup.RestoreService;
 import io.quorate.services.backup.RestoreTimeout;
 import io.quorate.services.backup.TenantRestores;
+import io.quorate.services.calls.Calls;
+import io.quorate.services.calls.TreeGuard;
 import io.quorate.services.commit.Participants;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.commit.TransactionResolver;
@@ -54,10 +55,7 @@ import io.quorate.services.members.MemberServices;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.queue.QueueServices;
 import io.quorate.services.recovery.RecoveryService;
-import io.quorate.services.routing.GroupRouting;
 import io.quorate.services.routing.KnownReplicas;
-import io.quorate.services.routing.ReplicaRouting;
-import io.quorate.services.routing.UrlGroups;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.SlowCalls;
@@ -155,6 +153,7 @@ public final class ServiceWiring {
   private final SetbackReport setbacks;
   private final TakeoverService takeovers;
   private final Authorizer authorizer;
+  private final Calls calls;
   private final RpcMethods rpcs;
 
   private Supplier<List<String>> warnings = List::of;
@@ -184,7 +183,7 @@ public final class ServiceWiring {
     this.slowCalls =
         new SlowCalls(
             node, settings.slowCalls(), id -> node.members().label(id), reports.slowCalls());
-    this.rates = new RateLimits(node, this::directory, settings.services().maxTxnOps());
+    this.rates = new RateLimits(node, this::directory);
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
     this.registry =
         new GroupRegistry(
@@ -223,16 +222,16 @@ public final class ServiceWiring {
             forwarder,
             settings.services().maxTxnOps(),
             settings.services().maxRequestBytes());
-    this.authorizer =
-        new Authorizer(
-            ofDefault.services(),
-            minVersions,
+    this.authorizer = new Authorizer(ofDefault.services(), minVersions, forwarder, auth);
+    this.calls =
+        new Calls(
+            registry,
+            authorizer,
             forwarder,
-            auth,
-            slowCalls,
             accounts,
             rates,
-            traffic,
+            settings.treeGuard(),
+            new Calls.Records(traffic, slowCalls, audit),
             settings.services().maxTxnOps());
     this.rpcs = ofAll();
   }
@@ -246,8 +245,8 @@ public final class ServiceWiring {
     return ofDefault.store().groups();
   }
 
-  /// Builds the API for clients: the methods of `default` and of the whole cluster. Each call has
-  /// its rights checked, and is routed by the group that it names.
+  /// Builds the API for clients: the methods of `default` and of the whole cluster. Each call
+  /// passes the stages of [Calls].
   private RpcMethods ofAll() {
     var served = ofDefault.services();
 
@@ -289,13 +288,7 @@ public final class ServiceWiring {
     served.offer(LogService.METHODS, new LogService(served, registry, olderEntries));
     served.offer(DevService.METHODS, dev);
     served.offer(TakeoverService.METHODS, takeovers);
-    var limited =
-        rates.protect(
-            GroupRouting.of(node, served.rpcs(), registry, ClientApi::named), ClientApi::named);
-    var own =
-        new TreeGuard(registry, forwarder, settings.treeGuard(), settings.services().maxTxnOps())
-            .protect(limited, ClientApi::named);
-    var forNodes = authorizer.protect(own, ClientApi::named, false);
+    var forNodes = calls.methods(ClientApi::named, true);
     CutServer.addTo(forNodes, registry);
     participants.addTo(forNodes);
     lists.addTo(forNodes);
@@ -306,9 +299,7 @@ public final class ServiceWiring {
       hashes.addTo(forNodes, registry);
     }
     ForwardedServer.listen(node, accounts, replicas, forNodes);
-    var routed = ReplicaRouting.of(node, own, registry, forwarder, ClientApi::named);
-    return authorizer.protect(
-        UrlGroups.of(routed, served.store(), ClientApi::named), ClientApi::named, true);
+    return calls.methods(ClientApi::named, false);
   }
 
   /// Ends the open streams if the node is out of service, so that their clients continue at another
@@ -349,8 +340,6 @@ public final class ServiceWiring {
 
   private Parts serve(String name, Group<Outcome> group) {
     var store = stores.take(group.number());
-    // The group holds commands back until FeatureLevelRaiser has raised it to this level.
-    group.requireFeatureLevel(FeatureLevel.OLDEST_PEER);
     group.onElectionEvent(event -> {
       var protocol = Protocols.named(group.replica().era().protocol());
       reports
@@ -377,7 +366,7 @@ public final class ServiceWiring {
             rights -> warningsFor(rights).all(),
             settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
-    TreeService.addTo(services, slowCalls, rates, traffic, settings.trees());
+    TreeService.addTo(services, rates, settings.trees());
     return new Parts(store, hub, lessor, services);
   }
 
@@ -516,6 +505,10 @@ public final class ServiceWiring {
 
   public Traffic traffic() {
     return traffic;
+  }
+
+  public Calls calls() {
+    return calls;
   }
 
   public Authorizer authorizer() {

@@ -8,8 +8,9 @@
 /// | 6 | `recovery` | makes a new group or cluster from surviving replicas | `Recovery`, `Survivor` |
 /// | 6 | `backup` | backups and restores | `ConsistentCut` |
 /// | 6 | `health` | judges the health of the cluster | `HealthService` |
+/// | 5 | `calls` | the stages that each call passes | `Stages`, `Driver` |
 /// | 5 | `directory` | creates, lists and deletes groups | `GroupService` |
-/// | 4 | `auth` | checks rights, and manages users and roles | `Authorizer` |
+/// | 4 | `auth` | checks rights, and manages users and roles | `CheckedCaller` |
 /// | 3 | `commit` | transactions across groups | `TransactionCommit` |
 /// | 3 | `queue` | locks and elections | `OwnerQueue` |
 /// | 3 | `members` | changes of members and protocols | `Planner`, `Steering` |
@@ -17,7 +18,7 @@
 /// | 2 | `traffic` | rate limits, and who causes a load | `Throttle`, `TopService` |
 /// | 2 | `etcd` | etcd's services for one group | `KeyValueService` |
 /// | 2 | `zookeeper` | ZooKeeper's protocol for one group | `Connection` |
-/// | 2 | `routing` | finds the replica that serves a call | `ReplicaRouting` |
+/// | 2 | `routing` | the replicas that a node knows, and answers for the owner of a group | `KnownReplicas` |
 /// | 2 | `placement` | chooses the nodes of placed groups | `Placer` |
 /// | 2 | `peers` | the questions to other nodes | `NodeApi` |
 /// | 1 | `groups` | the groups of this node, and their lookup | `ServedGroup`, `GroupRegistry` |
@@ -27,7 +28,7 @@
 /// | 0 | `space` | quota, compaction, and the return of dead space | `Quota`, `Reclaimer` |
 /// | 0 | `watch` | finds the watchers of each change | `WatchHub` |
 /// | 0 | `contention` | lets calls wait for keys that a transaction holds | `LockWaits` |
-/// | 0 | `rpc` | declares methods, with their right, scope and reader | `ApiMethod` |
+/// | 0 | `rpc` | declares methods, with their scope, effect, right and reader | `ApiMethod` |
 ///
 /// **Where each rule is decided**
 ///
@@ -45,8 +46,10 @@
 /// | What may a tenant restore? | `backup/TenantRestores` |
 /// | How fast may the corruption check read? | `upkeep/ReplicaHashes` |
 /// | May a caller hold more memory, and who is disconnected? | `base/accounts/AccountTree` and `Evictions` |
-/// | Whose call, read or command comes next? | `base/accounts/FairQueue`, in `rpc/Gate`, `SnapshotReads` and `Proposals` |
-/// | May a read wait for the memory of its response? | `ApiMethod.onlyReadsIf` declares the reads, and `auth/ResponseWait` waits. |
+/// | Whose call, read or command comes next? | `base/accounts/FairQueue`, in `calls/Gate`, `SnapshotReads` and `Proposals` |
+/// | Which call gets memory next, and which is turned away? | `base/accounts/RoomQueue` |
+/// | Is a call audited, guarded or rated? | `rpc/Effect` |
+/// | May a group serve a call now? | `groups/Availability` |
 /// | Does a call exceed its group's rates, and who causes a load? | `traffic/RateLimits`, `traffic/Traffic` |
 /// | May a group's leases and sessions grow? | `groups/ReplicatedMemory` |
 /// | How long may a watcher hold history? | `watch/HistoryKeeper` |

@@ -17,7 +17,6 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.ports.Worker;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
@@ -70,9 +69,7 @@ class ClientApiTest {
 
   @Test
   void methodWithoutADeclarationCannotBeServed() {
-    var rpcs = new RpcMethods();
-    rpcs.unary().put("etcdserverpb.KV/New", (_, request, reply) -> reply.complete(request));
-    assertThatThrownBy(() -> rpcs.map(ClientApi::named, (_, rpc) -> rpc, (_, rpc) -> rpc))
+    assertThatThrownBy(() -> ClientApi.named("etcdserverpb.KV/New"))
         .hasMessageContaining("KV/New is not declared");
   }
 

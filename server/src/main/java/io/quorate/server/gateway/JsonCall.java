@@ -147,7 +147,7 @@ final class JsonCall extends ImitatedCall
 
   @Override
   public boolean isWaiting() {
-    return hasHandler() && !isClosed();
+    return (hasHandler() && !isClosed()) || requests.isHeldBack();
   }
 
   /// Starts the call and passes it the parsed requests. A call with a single request starts only

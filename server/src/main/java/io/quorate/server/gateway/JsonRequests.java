@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpUtil;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.server.http.Exchange;
@@ -36,6 +37,10 @@ final class JsonRequests {
   private final ParserThread parser;
   private final ArrivingRequest memory;
   private final Receiver receiver;
+
+  /// The most that the call's single request takes, as text and parsed; 0 if that is unknown.
+  private final long expectedBytes;
+
   private final JsonSplitter splitter = new JsonSplitter();
 
   /// The task that parses the next request.
@@ -44,6 +49,7 @@ final class JsonRequests {
   private @Nullable Bytes parsed;
   private int nextBytes;
   private int frameBytes;
+  private boolean isHeldBack;
   private boolean hasBodyEnded;
 
   /// Whether the last request of the body has been reached, or the call is closed, so that further
@@ -61,6 +67,13 @@ final class JsonRequests {
     this.memory =
         new ArrivingRequest(
             ClientConnection.of(exchange.channel()), why -> receiver.onFailure(Statuses.of(why)));
+    memory.controlBy(isHeld -> {
+      isHeldBack = isHeld;
+      account();
+    });
+    long announced =
+        route.streamsRequests() ? 0 : HttpUtil.getContentLength(exchange.request(), 0L);
+    this.expectedBytes = 2 * Math.min(announced, parser.maxJsonBytes());
   }
 
   void onContent(ByteBuf content) {
@@ -105,6 +118,11 @@ final class JsonRequests {
   /// Whether the call is about to fail, because its account has no room for the request.
   boolean isRefused() {
     return memory.isRefused();
+  }
+
+  /// Whether the body is not read, because its request waits for room.
+  boolean isHeldBack() {
+    return isHeldBack && !isClosed;
   }
 
   /// Whether the call has taken all requests of the HTTP body.
@@ -166,8 +184,10 @@ final class JsonRequests {
 
   private void account() {
     if (!isClosed) {
-      memory.hold((long) splitter.capacity() + nextBytes + frameBytes);
-      exchange.setReading(!isBusy() || splitter.length() <= READ_AHEAD);
+      memory.hold(
+          (long) splitter.capacity() + nextBytes + frameBytes,
+          hasAll && !isBusy() ? 0 : expectedBytes);
+      exchange.setReading(!isHeldBack && (!isBusy() || splitter.length() <= READ_AHEAD));
     }
   }
 
@@ -184,7 +204,7 @@ final class JsonRequests {
     parsing = null;
     parsed = null;
     splitter.clear();
-    memory.hold(0);
+    memory.hold(0, 0);
     exchange.setReading(true);
   }
 }

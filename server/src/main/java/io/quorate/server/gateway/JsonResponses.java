@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.server.http.Exchange;
+import io.quorate.server.rpc.ClientConnection;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -108,6 +109,7 @@ final class JsonResponses {
       while (room > 0 && !waiting.isEmpty()) {
         room -= writePart();
       }
+      reportSent(PART_BYTES - room);
     } catch (MalformedException | IOException | RuntimeException e) {
       LOG.warn("cannot print a response of {}", route.method().getFullMethodName(), e);
       drop();
@@ -123,6 +125,14 @@ final class JsonResponses {
       // it runs the task.
       var loop = exchange.channel().eventLoop();
       exchange.flush().addListener(done -> loop.schedule(this::onFlushed, 0, TimeUnit.SECONDS));
+    }
+  }
+
+  /// A part is written only when the last one has left, so this shows that the client reads.
+  private void reportSent(int bytes) {
+    var connection = bytes < PART_BYTES ? null : ClientConnection.of(exchange.channel());
+    if (connection != null) {
+      connection.onSent(bytes);
     }
   }
 

@@ -27,13 +27,13 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
-import io.quorate.base.accounts.Client;
+import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.Prices;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,9 +44,18 @@ import org.slf4j.LoggerFactory;
 /// written. So responses keep the order of the requests (RFC 9112, section 9.3.2), and a client
 /// that does not read costs at most one response.
 public final class HttpHandler extends ChannelDuplexHandler {
-  /// The attribute that supplies a connection's account. The supplier is called on the node loop.
-  public static final AttributeKey<Supplier<Client>> CLIENT =
-      AttributeKey.valueOf("quorate-client");
+  /// Passes a page through the stages of the node's entry, in the account of its connection. Called
+  /// on the node loop.
+  public interface Admission {
+    /// @param heldBytes the size of the page; 0 before it is built
+    /// @param work gets an empty charge, which it must release
+    /// @param refused runs instead if the account has no room for the page
+    void admit(long heldBytes, Consumer<Charge> work, Runnable refused);
+  }
+
+  /// The attribute with a connection's admission. It is missing if no listener has counted the
+  /// connection.
+  public static final AttributeKey<Admission> ADMISSION = AttributeKey.valueOf("quorate-admission");
 
   private static final int HEADER_BYTES = 64 << 10;
   private static final int IDLE_SECONDS = 60;
@@ -305,29 +314,45 @@ public final class HttpHandler extends ChannelDuplexHandler {
       answer(started, text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n"));
     } else {
       var reader = new PageReader(started, node);
-      node.execute(() -> reader.take(() -> page.show(parameters, reader)));
+      node.execute(() -> reader.show(page, parameters));
     }
   }
 
   /// Sends a page as the response of an exchange. Used on the node loop.
   private record PageReader(PlainExchange exchange, Executor node) implements HttpPages.Reader {
+    void show(HttpPages.Page page, Map<String, List<String>> parameters) {
+      admit(
+          0,
+          charge -> {
+            charge.release();
+            take(() -> page.show(parameters, this));
+          });
+    }
+
+    private void admit(long heldBytes, Consumer<Charge> work) {
+      var admission = exchange.channel().attr(ADMISSION).get();
+      if (admission == null) {
+        work.accept(Charge.NONE);
+      } else {
+        admission.admit(heldBytes, work, () -> answer(NO_ROOM));
+      }
+    }
+
     @Override
     public void answer(HttpPages.Answer answer) {
-      var client = exchange.channel().attr(CLIENT).get();
       int bytes = answer.body().size();
-      if (client == null || bytes <= Prices.SMALL_RESPONSE_BYTES) {
+      if (bytes <= Prices.SMALL_RESPONSE_BYTES) {
         onConnectionLoop(() -> HttpHandler.answer(exchange, answer));
         return;
       }
-      var charge = client.get().open(0);
-      if (charge.isAdmitted(bytes)) {
-        charge.addUnread(bytes);
-        onConnectionLoop(() ->
-            HttpHandler.answer(exchange, answer).addListener(_ -> node.execute(charge::release)));
-      } else {
-        charge.release();
-        answer(NO_ROOM);
-      }
+      admit(
+          bytes,
+          charge -> {
+            charge.addUnread(bytes);
+            onConnectionLoop(() ->
+                HttpHandler.answer(exchange, answer)
+                    .addListener(_ -> node.execute(charge::release)));
+          });
     }
 
     private void onConnectionLoop(Runnable task) {

@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.server.pacing.SharedResult;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The HTTP pages by path. Pages answer asynchronously.
 public final class HttpPages {
   static final String TEXT = "text/plain; charset=utf-8";
+  private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
   static final String JSON = "application/json";
 
   /// An HTTP response. Its body is encoded already, so that many readers can share it.
@@ -71,7 +73,10 @@ public final class HttpPages {
     var pages = new TreeMap<String, Page>();
     pages.put("/health", new HealthPage(health, counts));
     new ReadyPages(health, counts).addTo(pages);
-    pages.put("/metrics", new MetricsPage(metrics, nextIteration));
+    var text = new SharedResult<>(() -> Answer.ok(PROMETHEUS, metrics.get()), nextIteration);
+    pages.put(
+        "/metrics",
+        (_, reader) -> text.request(answer -> reader.take(() -> reader.answer(answer.get()))));
     return new HttpPages(pages);
   }
 

@@ -293,6 +293,10 @@ final class StoreMetrics {
             "Size of the responses that clients have not read, in bytes.",
             () -> ofServed(served -> (double) served.accounts().unreadBytes()))
         .gauge(
+            "quorate_calls_waiting_for_memory",
+            "Number of calls that wait until their caller has room.",
+            () -> ofServed(served -> (double) served.accounts().waitingCalls()))
+        .gauge(
             "quorate_client_memory_bytes",
             "Memory that clients make this node hold, in bytes.",
             () -> ofServed(served -> (double) served.accounts().bytes()))

@@ -43,9 +43,14 @@ final class LongKeys {
     for (var change : batch.changes()) {
       long length = change.key().length();
       if (length > Layout.LONG_KEY_BYTES) {
-        add(change.key().toArray(), length * length / BYTES_PER_FILE_END);
+        add(change.key().toArray(), expectedBytes(length));
       }
     }
+  }
+
+  /// What a new key adds on average.
+  static long expectedBytes(long length) {
+    return length * length / BYTES_PER_FILE_END;
   }
 
   synchronized void measure(List<LiveFileMetaData> files) {

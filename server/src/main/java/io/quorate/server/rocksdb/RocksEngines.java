@@ -16,6 +16,8 @@ import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -205,23 +207,32 @@ public final class RocksEngines implements Engines, AutoCloseable {
   }
 
   /// All groups share one memory limit for long keys. A long key is admitted only if its group uses
-  /// less of that memory than is still free. So one group cannot take all of that memory from the
-  /// other groups.
+  /// less of that memory than is still free.
+  ///
+  /// A group can exceed its share, because a key counts only once it has reached an engine. So each
+  /// other engine counts with at most half of what the larger ones have left. One group then cannot
+  /// take all of that memory from the others, and a few large ones still bring the rest below one
+  /// key.
   @Override
   public boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
     if (length <= Layout.LONG_KEY_BYTES) {
       return true;
     }
-    long others = 0;
+    var others = new ArrayList<Long>();
     long own = 0;
     for (var engine : opened) {
       long ownHere = engine.isOpenIn(root) ? engine.longKeyBytes(isOwn) : 0;
-      others += engine.longKeyBytes((_, _) -> true) - ownHere;
+      others.add(engine.longKeyBytes((_, _) -> true) - ownHere);
       // The group's use is the maximum over the engines, not the sum, because a group that migrates
       // to a separate engine briefly has the same keys in two engines.
       own = Math.max(own, ownHere);
     }
-    return own < settings.longKeyBytes() - others - own;
+    long free = settings.longKeyBytes();
+    others.sort(Comparator.reverseOrder());
+    for (long bytes : others) {
+      free -= Math.min(bytes, free / 2);
+    }
+    return 2 * own + LongKeys.expectedBytes(length) < free;
   }
 
   /// Returns the durations of the storage operations of all engines.

@@ -2,24 +2,36 @@ package io.quorate.server.rpc;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Need;
+import io.quorate.server.pacing.ArrivingMessages;
+import io.quorate.server.pacing.Flow;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the memory of a request that has not arrived completely, because its client may never
-/// finish it. The request is refused if its account has no room. Used on the connection's loop.
-public final class ArrivingRequest {
+/// Takes room for a request that has not arrived completely. While its account has none, the
+/// request waits, and its transport holds the rest of its bytes back. Used on the connection's
+/// loop.
+public final class ArrivingRequest implements ArrivingMessages.Request {
+  /// A request that needs no more than this is as good as present, because flow control cannot hold
+  /// it back.
+  private static final long SMALL_BYTES = 128 << 10;
+
   private final @Nullable ClientConnection connection;
   private final Consumer<RpcError> refusal;
-  private Consumer<Charge> identify = _ -> {};
+  private Rpc.@Nullable Metadata metadata;
+  private Flow flow = Flow.UNCONTROLLED;
   private long held;
-  private long reported;
+  private long wanted;
+  private long reportedHeld;
+  private long reportedWanted;
   private boolean isChanged;
   private volatile boolean isRefused;
 
-  // The following fields are used only on the node loop.
-  private Charge charge = Charge.NONE;
-  private long counted;
+  /// Used only on the node loop; null while nothing is counted.
+  private @Nullable Room room;
 
   /// Creates the counter for the arriving requests of one call.
   ///
@@ -30,10 +42,14 @@ public final class ArrivingRequest {
     this.refusal = refusal;
   }
 
-  /// Sets how the node loop finds the request's account. By default, it uses the account of the
-  /// connection's last call.
-  void identifyBy(Consumer<Charge> how) {
-    identify = how;
+  /// Names the request's caller. By default, the request counts in the account of the connection's
+  /// last call.
+  void identifyBy(Rpc.Metadata ofCall) {
+    metadata = ofCall;
+  }
+
+  public void controlBy(Flow ofTransport) {
+    flow = ofTransport;
   }
 
   /// Whether the call is about to fail. Then its request must not be run. Any thread may ask.
@@ -41,50 +57,114 @@ public final class ArrivingRequest {
     return isRefused;
   }
 
-  /// Sets the number of bytes that the arriving request holds now. The last call must set it to 0.
-  public void hold(long bytes) {
+  /// The end of a request is reported at once, so that its call finds the room free.
+  @Override
+  public void hold(long bytes, long expectedBytes) {
     held = bytes;
-
-    if (held != reported && !isChanged && connection != null) {
+    wanted = Math.max(bytes, expectedBytes);
+    if (connection == null) {
+      return;
+    } else if (wanted == 0) {
+      report();
+    } else if (!isChanged && (held != reportedHeld || wanted != reportedWanted)) {
       isChanged = true;
       connection.reportLater(this);
     }
   }
 
-  void report(ClientLoops loops) {
+  void reportChanges() {
     isChanged = false;
-    long bytes = held;
+    report();
+  }
 
-    if (bytes != reported && connection != null) {
-      reported = bytes;
-      loops.onNode(() -> count(connection, bytes));
+  private void report() {
+    if (connection != null && (held != reportedHeld || wanted != reportedWanted)) {
+      long bytes = held;
+      long all = wanted;
+      reportedHeld = bytes;
+      reportedWanted = all;
+      connection.loops().onNode(() -> count(connection, bytes, all));
     }
   }
 
-  private void count(ClientConnection from, long bytes) {
-    if (bytes > 0 && charge.equals(Charge.NONE)) {
-      charge = from.client().open(0);
-      identify.accept(charge);
+  private void count(ClientConnection from, long bytes, long all) {
+    if (room == null) {
+      room = new Room(from);
     }
-    if (bytes > counted && !charge.isAdmitted(bytes - counted)) {
-      from.onOwnLoop(this::refuse);
-      return;
-    }
-    charge.add(bytes - counted);
-    counted = bytes;
-
-    if (bytes == 0) {
-      charge.release();
-      charge = Charge.NONE;
+    if (all > 0) {
+      room.resize(bytes, all);
+    } else {
+      room.release();
+      room = null;
     }
   }
 
   /// Refuses the request, unless it has arrived completely meanwhile. A complete request is checked
   /// like any other.
   private void refuse() {
-    if (held > 0 && !isRefused) {
+    if (wanted > 0 && !isRefused) {
       isRefused = true;
       refusal.accept(RpcError.of(Failure.TOO_MANY_REQUESTS));
+    }
+  }
+
+  /// The memory of one request in its account.
+  private final class Room {
+    private final ClientConnection from;
+    private final Charge charge;
+    private long counted;
+    private long granted;
+    private long asked;
+
+    /// What the transport was last told; null before the first answer.
+    private @Nullable Boolean isHeldBack;
+
+    Room(ClientConnection from) {
+      this.from = from;
+      this.charge = from.open(metadata);
+    }
+
+    void resize(long bytes, long all) {
+      asked = all;
+      if (all <= granted) {
+        charge.stopWaiting();
+        charge.add(all - counted);
+        charge.onProgress();
+        onAnswer(true);
+        return;
+      }
+      charge.add(Math.max(0, bytes - counted));
+      counted = Math.max(counted, bytes);
+      // A request that has room already goes first, because only its end frees that room.
+      var need = granted > 0 || all <= SMALL_BYTES ? Need.PRESENT : Need.ARRIVAL;
+      if (charge.takeRoom(need, all - counted)) {
+        onAnswer(true);
+      } else {
+        tell(true);
+        charge.awaitRoom(need, all - counted, counted - granted, this::onAnswer);
+      }
+    }
+
+    private void onAnswer(boolean hasRoom) {
+      if (hasRoom) {
+        counted = asked;
+        granted = asked;
+        tell(false);
+      } else if (charge.isOpen()) {
+        from.onOwnLoop(ArrivingRequest.this::refuse);
+      }
+    }
+
+    private void tell(boolean now) {
+      if (!Objects.equals(isHeldBack, now)) {
+        isHeldBack = now;
+        from.onOwnLoop(() -> flow.setHeldBack(now));
+      }
+    }
+
+    void release() {
+      charge.release();
+      tell(false);
     }
   }
 }

@@ -3,12 +3,16 @@ package io.quorate.server.rpc;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.Client;
 import io.quorate.server.http.HttpHandler;
+import io.quorate.services.rpc.Entry;
+import io.quorate.services.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Links the connection of a client, in any protocol, to its account on the node loop.
@@ -19,6 +23,7 @@ public final class ClientConnection {
   private final String address;
   private final AccountTree accounts;
   private final ClientLoops loops;
+  private final Entry entry;
 
   /// The connection's account, or null until the node loop first needs it.
   private @Nullable Client client;
@@ -27,7 +32,8 @@ public final class ClientConnection {
   /// event loop.
   private final List<ArrivingRequest> changed = new ArrayList<>();
 
-  private ClientConnection(Channel channel, AccountTree accounts, ClientLoops loops) {
+  private ClientConnection(Channel channel, AccountTree accounts, Entry entry, ClientLoops loops) {
+    this.entry = entry;
     this.channel = channel;
     this.address = CallOrigin.addressOf(channel.remoteAddress());
     this.accounts = accounts;
@@ -35,10 +41,10 @@ public final class ClientConnection {
   }
 
   /// Counts a connection that a listener has accepted, until it closes.
-  public static void add(Channel channel, AccountTree accounts, ClientLoops loops) {
-    var connection = new ClientConnection(channel, accounts, loops);
+  public static void add(Channel channel, AccountTree accounts, Entry entry, ClientLoops loops) {
+    var connection = new ClientConnection(channel, accounts, entry, loops);
     channel.attr(KEY).set(connection);
-    channel.attr(HttpHandler.CLIENT).set(connection::client);
+    channel.attr(HttpHandler.ADMISSION).set(connection::admit);
     connection.onNode(connection::client);
     channel.closeFuture().addListener(_ -> connection.onNode(() -> connection.client().onClosed()));
   }
@@ -56,6 +62,37 @@ public final class ClientConnection {
       client = accounts.connect(address, this::abort);
     }
     return client;
+  }
+
+  ClientLoops loops() {
+    return loops;
+  }
+
+  /// Opens the charge of a request that is still arriving. Called on the node loop.
+  ///
+  /// @param metadata null if the caller is not known yet
+  Charge open(Rpc.@Nullable Metadata metadata) {
+    var charge = client().open(0);
+    if (metadata != null) {
+      entry.identify(charge, metadata);
+    }
+    return charge;
+  }
+
+  /// See [HttpHandler.Admission#admit].
+  public void admit(long heldBytes, Consumer<Charge> work, Runnable refused) {
+    var charge = client().open(heldBytes);
+    entry.admit(
+        charge,
+        heldBytes,
+        () -> {
+          charge.add(-heldBytes);
+          work.accept(charge);
+        },
+        _ -> {
+          charge.release();
+          refused.run();
+        });
   }
 
   /// Closes the socket at once. It bypasses the handlers of TLS and HTTP/2, which would wait for
@@ -90,7 +127,7 @@ public final class ClientConnection {
 
   /// Reports to the connection's account that bytes were sent; see [Client#onSent]. Any thread may
   /// call this method.
-  void onSent(long bytes) {
+  public void onSent(long bytes) {
     onNode(() -> client().onSent(bytes));
   }
 
@@ -99,7 +136,7 @@ public final class ClientConnection {
   void reportLater(ArrivingRequest request) {
     if (changed.isEmpty()) {
       onOwnLoop(() -> {
-        changed.forEach(each -> each.report(loops));
+        changed.forEach(ArrivingRequest::reportChanges);
         changed.clear();
       });
     }

@@ -17,6 +17,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.pacing.ArrivingMessages;
+import io.quorate.server.pacing.ReadLimit;
 import io.quorate.services.etcd.EtcdServices;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -30,11 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// The client listener: gRPC and HTTP/1 on one port.
 public final class ClientPort {
   private static final int METADATA_BYTES = 64 << 10;
-
-  /// The size of the fixed flow-control window. gRPC's automatic tuning would make large uploads
-  /// four times as fast at a round trip of 100 ms. But it adds pings to the traffic, and lets each
-  /// connection have more data under way.
-  private static final int WINDOW_BYTES = 1 << 20;
 
   /// The maximum number of calls that a connection may cancel within [#RESET_SECONDS]. A connection
   /// that cancels more is closed, because each cancellation costs the node more than the client.
@@ -84,14 +81,14 @@ public final class ClientPort {
             // Clients use the same buffer pool as the links to other nodes, so that one metric
             // shows all buffers.
             .withChildOption(ChannelOption.ALLOCATOR, KeptBuffers.ALLOCATOR)
-            .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new InputTurns())
+            .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadLimit())
             .protocolNegotiator(firstBytes)
             // gRPC's handshake timeout is off, because `FirstBytes` has its own timeout.
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
             .maxRstFramesPerWindow(MOST_RESETS, RESET_SECONDS)
             .maxInboundMessageSize(maxMessageBytes)
             .maxInboundMetadataSize(METADATA_BYTES)
-            .flowControlWindow(WINDOW_BYTES)
+            .flowControlWindow(ArrivingMessages.FIRST_WINDOW_BYTES)
             .maxConcurrentCallsPerConnection((int) Math.min(limits.maxStreams, Integer.MAX_VALUE))
             .permitKeepAliveTime(limits.keepalive.minTime().toNanos(), TimeUnit.NANOSECONDS)
             .permitKeepAliveWithoutCalls(true)

@@ -16,12 +16,16 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.EventExecutor;
+import io.quorate.server.pacing.ArrivingMessages;
+import io.quorate.server.pacing.CancelLimit;
+import io.quorate.server.pacing.WriteLimit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /// Distinguishes gRPC from HTTP/1 by the first bytes of a connection, installs the right handlers,
@@ -43,8 +47,8 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   private static final Attributes.Key<Runnable> ON_READY = Attributes.Key.create("on-ready");
   private static final Attributes.Key<Boolean> IS_MARKED = Attributes.Key.create("is-marked");
 
-  /// The keys of a connection's account and of its arriving messages. Both attributes are missing
-  /// if no listener has counted the connection.
+  /// The keys of a connection's account and of its arriving messages. The first is missing if no
+  /// listener has counted the connection.
   static final Attributes.Key<ClientConnection> CONNECTION = Attributes.Key.create("connection");
 
   static final Attributes.Key<ArrivingMessages> MESSAGES = Attributes.Key.create("messages");
@@ -148,7 +152,9 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
         var channel = context.channel();
         connections.add(channel);
-        context.pipeline().addFirst(new OutputTurns(), new CancelTurns(grpcHandler));
+        var connection = ClientConnection.of(channel);
+        LongConsumer onSent = connection == null ? _ -> {} : connection::onSent;
+        context.pipeline().addFirst(new WriteLimit(onSent), new CancelLimit(grpcHandler));
         channel.closeFuture().addListener(_ -> connections.remove(channel));
         context.pipeline().addAfter(context.name(), null, grpc.newHandler(grpcHandler));
         context.fireUserEventTriggered(withFacts(context, isMarked));
@@ -165,10 +171,12 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
       var connection = ClientConnection.of(context.channel());
       if (connection != null) {
         connection.allowPauses();
-        facts
-            .set(CONNECTION, connection)
-            .set(MESSAGES, ArrivingMessages.watch(grpcHandler, connection, maxMessageBytes));
+        facts.set(CONNECTION, connection);
       }
+      LongConsumer onBuffered = connection == null ? _ -> {} : connection::count;
+      facts.set(
+          MESSAGES,
+          ArrivingMessages.watch(grpcHandler, context.channel(), onBuffered, maxMessageBytes));
       var group = UrlGroup.of(context.channel());
       if (group != null) {
         facts.set(UrlGroup.OF_TRANSPORT, group);

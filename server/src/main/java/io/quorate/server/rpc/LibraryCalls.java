@@ -1,5 +1,7 @@
 package io.quorate.server.rpc;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.MessageLite;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -23,7 +25,8 @@ final class LibraryCalls implements ServerInterceptor {
     }
     var request =
         new ArrivingRequest(connection, why -> call.close(Statuses.of(why), new Metadata()));
-    ArrivingMessages.countIn(request, call.getAttributes().get(FirstBytes.MESSAGES));
+    request.controlBy(
+        requireNonNull(call.getAttributes().get(FirstBytes.MESSAGES)).follow(request, true));
     connection.count(Prices.STREAM_BYTES);
     call.setOnReadyThreshold(Prices.SMALL_RESPONSE_BYTES);
 

@@ -13,7 +13,9 @@ import io.quorate.api.quorate.CallResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.base.proto.ProtoWriter;
+import io.quorate.services.rpc.Entry;
 import io.quorate.services.rpc.RpcError;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -56,19 +58,34 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private boolean hasLastRequest;
   private boolean isOver;
 
-  /// Starts to serve a multiplexed stream.
-  ///
-  /// @param isDirect whether Quorate's client has connected without a proxy; see
-  ///   [CallOrigin#isDirect]
   MultiplexedCalls(
       ServerCall<InputStream, Response> stream,
-      boolean isDirect,
       Function<Runnable, Charge> openCharge,
       Starter starter) {
     this.charge = openCharge.apply(() -> end(Statuses.of(RpcError.of(Failure.EVICTED))));
     charge.add(WINDOW_BYTES);
     this.stream = stream;
     this.starter = starter;
+  }
+
+  /// Takes calls once the stream has room and its turn.
+  void open(Entry entry, CallHead head) {
+    if (head.metadata().hasValue()) {
+      entry.identify(charge, head.metadata().getValue());
+    }
+    entry.admit(
+        charge,
+        Prices.STREAM_BYTES + WINDOW_BYTES,
+        () -> confirm(head.caller().isDirect()),
+        why -> end(Statuses.of(why)));
+  }
+
+  /// @param isDirect whether Quorate's client has connected without a proxy; see
+  ///   [CallOrigin#isDirect]
+  private void confirm(boolean isDirect) {
+    if (isOver) {
+      return;
+    }
     stream.setOnReadyThreshold(WINDOW_BYTES);
     stream.sendHeaders(new Metadata());
     var confirmation = CallResponse.newBuilder().setDirect(isDirect).build();

@@ -15,9 +15,10 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CallRequest;
 import io.quorate.api.quorate.CallsGrpc;
 import io.quorate.base.accounts.AccountTree;
-import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.Prices;
+import io.quorate.server.pacing.ArrivingMessages;
 import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.rpc.Entry;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,7 @@ public final class RpcServices {
   private final ClientLoops loops;
   private final RpcCounters counters;
   private final AccountTree accounts;
-  private BiConsumer<Charge, Rpc.Metadata> identify = (_, _) -> {};
+  private Entry entry = Entry.OPEN;
   private final boolean certificatesNameUsers;
   private final OpenCalls open = new OpenCalls();
   private final Map<String, RpcCounters.Method> counterOf = new HashMap<>();
@@ -110,10 +110,9 @@ public final class RpcServices {
         : Optional.empty();
   }
 
-  /// Sets the function that finds the account of a request that is still arriving. Called before
-  /// the first call.
-  public void identifyBy(BiConsumer<Charge, Rpc.Metadata> authorizer) {
-    identify = authorizer;
+  /// Sets the entry through which a multiplexed stream is opened. Called before the first call.
+  public void enterBy(Entry ofNode) {
+    entry = ofNode;
   }
 
   OpenCalls open() {
@@ -169,7 +168,7 @@ public final class RpcServices {
             .setSchemaDescriptor(CallsGrpc.getServiceDescriptor().getSchemaDescriptor())
             .addMethod(method);
     return ServerServiceDefinition.builder(descriptor.build())
-        .addMethod(method, onNodeLoop(this::startMultiplexed))
+        .addMethod(method, onNodeLoop(true, this::startMultiplexed))
         .build();
   }
 
@@ -178,10 +177,10 @@ public final class RpcServices {
     var calls =
         new MultiplexedCalls(
             stream,
-            head.caller().isDirect(),
             end -> head.open(accounts, Prices.STREAM_BYTES, end),
             (request, call) -> startInner(head, request, call));
     arrival.refusal = why -> calls.end(Statuses.of(why));
+    node.execute(() -> calls.open(entry, head));
     return calls;
   }
 
@@ -215,21 +214,25 @@ public final class RpcServices {
     counterOf.put(method.getFullMethodName(), counter);
     var unary = rpcs.unary().get(method.getFullMethodName());
     if (unary != null) {
-      return onNodeLoop((call, head, arrival) -> {
-        var started = startUnary(unary, counter, call, head, arrival.request::isRefused);
-        arrival.refusal = started::fail;
-        return started;
-      });
+      return onNodeLoop(
+          false,
+          (call, head, arrival) -> {
+            var started = startUnary(unary, counter, call, head, arrival.request::isRefused);
+            arrival.refusal = started::fail;
+            return started;
+          });
     }
     var stream = rpcs.streams().get(method.getFullMethodName());
     if (stream == null) {
       throw new IllegalArgumentException("no handler for " + method.getFullMethodName());
     }
-    return onNodeLoop((call, head, arrival) -> {
-      var started = startStream(stream, counter, call, head);
-      arrival.refusal = started::end;
-      return started;
-    });
+    return onNodeLoop(
+        !counter.takesOneRequest(),
+        (call, head, arrival) -> {
+          var started = startStream(stream, counter, call, head);
+          arrival.refusal = started::end;
+          return started;
+        });
   }
 
   private interface Starter {
@@ -245,22 +248,25 @@ public final class RpcServices {
     /// the call starts, which is before any refusal reaches that loop.
     Consumer<RpcError> refusal = _ -> {};
 
-    Arrival(ServerCall<?, ?> call, CallHead head) {
+    Arrival(ServerCall<?, ?> call, CallHead head, boolean takesManyRequests) {
       request =
           new ArrivingRequest(
               head.caller().connection(), why -> loops.onNode(() -> refusal.accept(why)));
       if (head.metadata().hasValue()) {
-        request.identifyBy(
-            charge -> node.execute(() -> identify.accept(charge, head.metadata().getValue())));
+        request.identifyBy(head.metadata().getValue());
       }
-      ArrivingMessages.countIn(request, call.getAttributes().get(FirstBytes.MESSAGES));
+      var messages = call.getAttributes().get(FirstBytes.MESSAGES);
+      if (messages != null) {
+        request.controlBy(messages.follow(request, takesManyRequests));
+      }
     }
   }
 
-  private ServerCallHandler<InputStream, Response> onNodeLoop(Starter starter) {
+  private ServerCallHandler<InputStream, Response> onNodeLoop(
+      boolean takesManyRequests, Starter starter) {
     return (call, headers) -> {
       var head = CallHead.of(call, headers);
-      var arrival = new Arrival(call, head);
+      var arrival = new Arrival(call, head, takesManyRequests);
       var link = loops.current();
       return link == null
           ? starter.start(call, head, arrival)

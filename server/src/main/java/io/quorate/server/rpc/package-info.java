@@ -5,8 +5,8 @@
 /// handler.
 ///
 /// A [ClientConnection] and each of its calls count in the node's per-caller memory accounts until
-/// their last bytes have been sent. An [ArrivingRequest] counts the memory of a request before its
-/// call gets it.
+/// their last bytes have been sent. An [ArrivingRequest] takes room for a request before its call
+/// gets it.
 @NullMarked
 package io.quorate.server.rpc;
 

@@ -1,6 +1,7 @@
 package io.quorate.server.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -19,6 +20,7 @@ import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.tls.Certificates;
 import io.quorate.base.MalformedException;
+import io.quorate.base.accounts.Charge;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.rpc.ArrivingRequest;
 import io.quorate.server.rpc.BytesMarshaller;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One connection of a ZooKeeper client. From its first frame on, it takes the place of a gRPC
@@ -66,6 +69,9 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   private @Nullable Future<?> timer;
   private boolean isOver;
 
+  /// Whether the socket is not read, because the arriving frame waits for room.
+  private boolean isHeldBack;
+
   /// Whether the client has asked to end its session, and has closed the connection without waiting
   /// for the reply.
   private boolean hasLeft;
@@ -87,6 +93,10 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
             : new FrameBuffer(ownLimit, "zookeeper-max-request-bytes");
     this.authentication = new Authentication(this, parts, sasl);
     this.memory = new ArrivingRequest(ClientConnection.of(channel), why -> abort(why.text()));
+    memory.controlBy(isHeld -> {
+      isHeldBack = isHeld;
+      deliver();
+    });
   }
 
   @Override
@@ -127,12 +137,18 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     // the answer.
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     end();
-    parts
-        .node()
-        .execute(() -> {
+    Runnable reply =
+        () -> {
           var text = Unpooled.copiedBuffer(parts.words().answer(word, url), UTF_8);
           channel.writeAndFlush(text).addListener(ChannelFutureListener.CLOSE);
-        });
+        };
+    var connection = requireNonNull(ClientConnection.of(channel));
+    Consumer<Charge> inTurn =
+        charge -> {
+          charge.release();
+          reply.run();
+        };
+    parts.node().execute(() -> connection.admit(0, inTurn, channel::close));
   }
 
   private void deliver() {
@@ -142,8 +158,10 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
       }
       passMessages();
       boolean hasPassedAll = !input.hasFrames() && authentication.isIdle();
-      channel.config().setAutoRead(hasPassedAll);
-      memory.hold(isOver ? 0 : input.capacity() + authentication.heldBytes());
+      channel.config().setAutoRead(hasPassedAll && !isHeldBack);
+      // A frame is in memory twice: here, and as a command.
+      memory.hold(
+          isOver ? 0 : input.capacity() + authentication.heldBytes(), 2L * input.announcedBytes());
       if (hasLeft && hasPassedAll && call != null) {
         call.halfClose();
       }
@@ -163,6 +181,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
       if (message == null) {
         return;
       }
+      memory.hold(0, 0); // the message passes its room on to the call
       call.pass(BytesMarshaller.INSTANCE.stream(message));
     }
   }
@@ -259,7 +278,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     isOver = true;
     authentication.end();
     input.clear();
-    memory.hold(0);
+    memory.hold(0, 0);
     if (channel.isActive()) {
       closeIn(CLOSE_SECONDS);
     }

@@ -53,6 +53,12 @@ final class FrameBuffer {
     return array.length;
   }
 
+  /// The length of the frame that is still arriving; 0 if it is not known yet. Call [#hasFrames]
+  /// first.
+  int announcedBytes() {
+    return length - whole < Integer.BYTES ? 0 : ByteBuffer.wrap(array).getInt(whole);
+  }
+
   /// The four-letter command with which the connection begins, if there is one.
   Optional<String> word() {
     return hasHadFrame || length < Integer.BYTES

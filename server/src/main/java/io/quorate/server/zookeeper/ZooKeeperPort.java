@@ -11,7 +11,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.server.config.ZooKeeperConfig;
-import io.quorate.server.rpc.InputTurns;
+import io.quorate.server.pacing.ReadLimit;
 import io.quorate.server.rpc.Response;
 import io.quorate.server.tls.QuietLog;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
@@ -76,7 +76,7 @@ public final class ZooKeeperPort {
             .channelFactory(listeners)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.RECVBUF_ALLOCATOR, new InputTurns())
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadLimit())
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override

@@ -100,6 +100,23 @@ class RocksCacheTest {
     }
   }
 
+  /// The keys of a burst are all admitted before the first one reaches the engine.
+  @Test
+  void groupThatHasExceededItsShareOfLongKeysLeavesRoomForOthers(@TempDir Path root) {
+    int length = 200_000;
+    try (var engines = new RocksEngines(root, RocksEngines.OPEN_FILES, 16 * MIB)) {
+      var groups = new GroupEngines(engines.in(root.resolve("groups")));
+      var burst = new Batch();
+      for (int i = 0; i < 150; i++) {
+        burst.put(Family.IDX, longKey(length, i), Bytes.EMPTY);
+      }
+      groups.of(2).open("1").write(burst);
+
+      assertThat(groups.of(2).admitsKey(length, (_, _) -> true)).isFalse();
+      assertThat(groups.of(3).admitsKey(length, (_, _) -> true)).isTrue();
+    }
+  }
+
   @Test
   void longKeysThatAMigrationHasCopiedCountOnce(@TempDir Path root) {
     int length = 200_000;

@@ -12,6 +12,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.base.accounts.AccountTree;
+import io.quorate.services.rpc.Entry;
 
 /// A node loop, and perhaps loops for clients.
 public record TestLoops(EventLoopGroup node, ClientLoops clients) {
@@ -39,7 +40,7 @@ public record TestLoops(EventLoopGroup node, ClientLoops clients) {
               new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelRead(ChannelHandlerContext context, Object accepted) {
-                  ClientConnection.add((Channel) accepted, accounts, clients);
+                  ClientConnection.add((Channel) accepted, accounts, Entry.OPEN, clients);
                   context.fireChannelRead(accepted);
                 }
               });

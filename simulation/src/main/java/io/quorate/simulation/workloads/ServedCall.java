@@ -97,6 +97,13 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
     isReady = false;
   }
 
+  public void readAgain() {
+    isReady = true;
+    if (!isOver && requests != null) {
+      requests.onReady();
+    }
+  }
+
   @Override
   public void send(Bytes response) {
     if (!isOver) {

@@ -7,9 +7,8 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.node.Node;
 import io.quorate.node.Scheduler;
-import io.quorate.services.ClientApi;
 import io.quorate.services.ServiceWiring;
-import io.quorate.services.auth.TreeGuard;
+import io.quorate.services.calls.TreeGuard;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.etcd.ReadLatencies;
@@ -348,10 +347,11 @@ public final class SimulatedStores {
     var wiring = wiring(host);
     return served.computeIfAbsent(
         host.id(),
-        _ ->
-            wiring
-                .rpcs()
-                .map(ClientApi::named, (_, rpc) -> rpc, (_, rpc) -> remembering(host, rpc)));
+        _ -> {
+          var streams = new TreeMap<>(wiring.rpcs().streams());
+          streams.replaceAll((_, rpc) -> remembering(host, rpc));
+          return new RpcMethods(wiring.rpcs().unary(), streams);
+        });
   }
 
   private StreamRpc remembering(SimulatedHost host, StreamRpc rpc) {

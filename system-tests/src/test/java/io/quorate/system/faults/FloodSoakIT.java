@@ -44,11 +44,6 @@ class FloodSoakIT {
   private static final long SECONDS = Long.getLong("flood.seconds", 600);
   private static final Duration LAP = Duration.ofSeconds(30);
 
-  /// The calls per second of the quiet tenant in lap 0, which precedes the measured time. A cold
-  /// JVM on half a core serves so few calls that the usual rate would exceed the tenant's fair
-  /// share, and the node would rightly refuse some of its calls.
-  private static final int COLD_PER_SECOND = 20;
-
   private static final int NODES = 3;
   private static final long MIB = 1 << 20;
   private static final String QUIET = "quiet";
@@ -116,7 +111,7 @@ class FloodSoakIT {
         int port = cluster.clientPort(1 + lap % NODES);
         close(rude);
         var misbehaving = thread.submit(() -> misbehave(port, token));
-        var seen = Bystander.observe(quiet, LAP, lap == 0 ? COLD_PER_SECOND : Bystander.PER_SECOND);
+        var seen = Bystander.observe(quiet, LAP);
         errors.addAll(seen.errors());
         System.out.printf(
             "lap %s: p50 %.0f ms, p99 %.0f ms, %s errors, %s%n",

@@ -110,7 +110,7 @@ class HostileClientIT {
           Members/Retire Dev/List Dev/Stop Dev/Start Backups/Save Transactions/Commit
           Transactions/Reserve Transactions/List Transactions/Resolve Queues/Enter Queues/Await
           EtcdMove/Tenant Groups/Top Users/LogOut Users/Permissions Health/Check Health/Watch
-          Transactions/ReadVersion
+          Transactions/ReadVersion Sessions/OpenAdmin Sessions/SettleAdmin
           """
               .strip()
               .split("\\s+"));
@@ -266,7 +266,9 @@ class HostileClientIT {
     checkGrpc(
         40,
         connection -> {
-          var request = LARGE.toByteArray();
+          // The first request is large, so that the node widens the window of the stream.
+          var request =
+              LARGE.toBuilder().setRangeEnd(copyFromUtf8("m".repeat(20_000))).build().toByteArray();
           connection
               .open("etcdserverpb.KV/RangeStream")
               .send(request, request.length)

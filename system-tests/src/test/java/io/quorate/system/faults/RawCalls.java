@@ -3,6 +3,7 @@ package io.quorate.system.faults;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,12 +11,13 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// A connection that sends what no client library would, and reads nothing.
+/// A connection that sends what no client library would, and reads no response.
 final class RawCalls implements AutoCloseable {
   private static final int DATA = 0;
   private static final int HEADERS = 1;
   private static final int RESET = 3;
   private static final int SETTINGS = 4;
+  private static final int WINDOW_UPDATE = 8;
   private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
   private static final int CANCEL = 8;
@@ -23,6 +25,7 @@ final class RawCalls implements AutoCloseable {
 
   private final Socket socket = new Socket();
   private int stream = -1;
+  private int widened;
   private String token = "";
 
   RawCalls(int port) throws IOException {
@@ -101,7 +104,8 @@ final class RawCalls implements AutoCloseable {
     return this;
   }
 
-  /// Sends a message of the last call, or only its start if a greater length is announced.
+  /// Sends a message of the last call, or only its start if a greater length is announced. A large
+  /// message ends with the call's first window if the node does not widen that soon.
   RawCalls send(byte[] message, int announced) {
     var all =
         ByteBuffer.allocate(5 + message.length)
@@ -111,10 +115,29 @@ final class RawCalls implements AutoCloseable {
             .array();
 
     for (int from = 0; from < all.length; from += FRAME_BYTES) {
+      if (from > 0 && !awaitWideWindow()) {
+        break;
+      }
       frame(
           DATA, 0, stream, Arrays.copyOfRange(all, from, Math.min(all.length, from + FRAME_BYTES)));
     }
     return this;
+  }
+
+  private boolean awaitWideWindow() {
+    try {
+      socket.setSoTimeout(100);
+      var in = new DataInputStream(socket.getInputStream());
+      while (widened != stream) {
+        var header = ByteBuffer.allocate(9);
+        in.readFully(header.array());
+        in.skipNBytes(header.getInt(0) >>> 8);
+        widened = header.get(3) == WINDOW_UPDATE ? header.getInt(5) : widened;
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   void halfClose() {

@@ -22,6 +22,7 @@ public final class Account {
   private int charges;
 
   private long bytes;
+  private long waitingBytes;
   private int connections;
 
   Account(Object key, @Nullable Account parent) {
@@ -38,6 +39,22 @@ public final class Account {
 
   public long bytes() {
     return bytes;
+  }
+
+  /// The part of [#bytes] that belongs to calls in the [RoomQueue].
+  long waitingBytes() {
+    return waitingBytes;
+  }
+
+  long workingBytes() {
+    return bytes - waitingBytes;
+  }
+
+  /// Orders two accounts of one level by the working memory of their groups, and then by that of
+  /// each further level.
+  static int compareWorking(Account a, Account b) {
+    int above = a.parent == null || b.parent == null ? 0 : compareWorking(a.parent, b.parent);
+    return above != 0 ? above : Long.compare(a.workingBytes(), b.workingBytes());
   }
 
   public int connections() {
@@ -83,6 +100,12 @@ public final class Account {
       each.connections += moreConnections;
     }
     require(bytes >= 0, "an account holds %s bytes", bytes);
+  }
+
+  void addWaiting(long moreBytes) {
+    for (var each = this; each != null; each = each.parent) {
+      each.waitingBytes += moreBytes;
+    }
   }
 
   boolean isInUse() {

@@ -3,26 +3,34 @@ package io.quorate.base.accounts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// The accounts of a node's callers, and the single limit for all memory that the node holds on
 /// behalf of clients.
 ///
-/// Any account may use the first three quarters of the limit. The last quarter is reserved for
+/// An eighth of the limit is for the calls that wait in the [RoomQueue], and the rest is the
+/// *working memory*. Any account may use its first three quarters. The last quarter is reserved for
 /// *small* accounts. It is divided equally on each level of the tree, and an account is small while
 /// it holds no more than its share.
 ///
 /// Shares shrink when further accounts appear, but the earlier accounts keep what they hold, so
 /// together they could take all the memory. So the accounts that are small on one level must leave
-/// a sixteenth of the limit free for those that are small on a higher level. Many connections then
-/// cannot crowd out another address, nor many addresses another user, nor many users another group.
+/// a sixteenth of the working memory free for those that are small on a higher level. Many
+/// connections then cannot crowd out another address, nor many addresses another user, nor many
+/// users another group.
 public final class AccountTree {
   /// The group name under which a call is accounted if its caller is not known or its group does
   /// not exist. No real group can have this name.
   public static final String STRANGERS = "(strangers)";
 
-  /// The minimum interval between two checks of the streams that wait for memory. There may be many
-  /// such streams.
+  /// The minimum interval between two checks of the calls and streams that wait for memory. It is
+  /// multiplied if the calls of many connections wait, because each check sorts them.
   private static final long WAKE_NANOS = 5_000_000;
+
+  private static final int LANES_PER_WAKE = 256;
+
+  /// A call that gets this much memory at once shows that the memory is not stalled.
+  private static final long LARGE_BYTES = 64 << 10;
 
   /// The clock, the timers and the log of the node.
   public interface Ports {
@@ -34,14 +42,17 @@ public final class AccountTree {
     void log(String line);
   }
 
-  private record Waiter(long bytes, boolean isResponse, Runnable then) {}
+  /// A stream that sends no further responses until its account has room for `bytes`.
+  private record PausedStream(long bytes, Runnable then) {}
 
   private final long limit;
+  private final long workingLimit;
   private final long maxConnections;
   private final Ports ports;
   private final Account root = new Account("", null);
   private final Evictions evictions = new Evictions(this);
-  private final Map<Charge, Waiter> waiters = new LinkedHashMap<>();
+  private final RoomQueue queue;
+  private final Map<Charge, PausedStream> paused = new LinkedHashMap<>();
   private long unreadBytes;
   private long replicatedBytes;
   private long uses;
@@ -52,6 +63,8 @@ public final class AccountTree {
   /// @param descriptors the number of file descriptors that the connections of clients may use
   public AccountTree(long limit, long descriptors, Ports ports) {
     this.limit = limit;
+    this.workingLimit = limit - limit / 8;
+    this.queue = new RoomQueue(this, evictions, limit / 8);
     this.maxConnections = Math.min(descriptors, limit / 2 / Prices.CONNECTION_BYTES);
     this.ports = ports;
   }
@@ -107,6 +120,29 @@ public final class AccountTree {
     return root.bytes() + replicatedBytes;
   }
 
+  /// The number of calls that wait for memory.
+  public int waitingCalls() {
+    return queue.size();
+  }
+
+  long workingLimit() {
+    return workingLimit;
+  }
+
+  /// The working memory that only an eviction frees for certain. Unread responses are not part of
+  /// it, because their clients either read them or are evicted after a timeout.
+  long keptBytes() {
+    return workingBytes() - unreadBytes;
+  }
+
+  private long workingBytes() {
+    return root.workingBytes() + replicatedBytes;
+  }
+
+  RoomQueue queue() {
+    return queue;
+  }
+
   /// The size of the responses that clients have not read.
   public long unreadBytes() {
     return unreadBytes;
@@ -136,34 +172,58 @@ public final class AccountTree {
   // The methods below decide whether an account has room for more memory.
 
   boolean hasRoom(Charge charge, long more) {
-    boolean fits = fits(charge, more, 0, bytes());
-
+    boolean fits = fits(charge, more, workingBytes(), 0, 0);
     if (!fits) {
       evictions.onShortage();
     }
     return fits;
   }
 
-  boolean mustResponseWait(Charge charge, long more) {
-    return mustResponseWait(charge, more, bytes());
+  /// Whether a call that could wait may take memory now.
+  boolean admits(Charge charge, Need need, long more) {
+    boolean fits = fits(charge, need, more);
+    if (fits && more >= LARGE_BYTES && queue.size() > 0) {
+      queue.onProgress();
+    }
+    return fits;
   }
 
-  private boolean mustResponseWait(Charge charge, long more, long held) {
-    long earlier = charge.client().responseBytes();
-    return earlier > 0 && !fits(charge, more, earlier, held);
+  boolean fits(Charge charge, Need need, long more) {
+    return fits(charge, need, more, workingBytes());
   }
 
-  /// Whether a charge may grow by `more` bytes.
+  boolean fitsWithoutUnread(Charge charge, Need need, long more) {
+    return fits(charge, need, more, keptBytes());
+  }
+
+  /// What is not in memory yet leaves a thirty-second free for what cannot wait: events, and the
+  /// responses of writes.
+  private boolean fits(Charge charge, Need need, long more, long held) {
+    if (need == Need.PRESENT) {
+      return fits(charge, more, held, 0, 0);
+    }
+    return fits(
+        charge, more, held, workingLimit / 32 + queue.promisedBytes(), marginOf(charge, need));
+  }
+
+  /// While memory is short, a connection's responses may take only half of its share, so that its
+  /// further calls still have room.
+  private static long marginOf(Charge charge, Need need) {
+    return need == Need.RESPONSE ? charge.client().responseBytes() : 0;
+  }
+
+  /// Whether the working memory may grow by `more` bytes for a charge.
   ///
+  /// @param held the working memory of all accounts
+  /// @param spared the bytes that must remain of the memory that any account may use
   /// @param margin the bytes that must remain of the account's share of the reserved memory
-  /// @param held the bytes that all accounts hold together
-  private boolean fits(Charge charge, long more, long margin, long held) {
+  private boolean fits(Charge charge, long more, long held, long spared, long margin) {
     // A node that holds little memory admits any amount, so that even the largest response fits.
-    if (held + more <= limit / 4 * 3 || held <= limit / 16) {
+    if (held + more + spared <= workingLimit / 4 * 3 || held <= workingLimit / 16) {
       return true;
     }
     int level = highestSmallLevel(charge, more + margin);
-    return level > 0 && held + more <= limit - (level - 1) * (limit / 16);
+    return level > 0 && held + more <= workingLimit - (level - 1) * (workingLimit / 16);
   }
 
   /// Returns the tree level closest to the root on which the charge's account, or an ancestor of
@@ -177,31 +237,24 @@ public final class AccountTree {
     var first = charge.client().isConnection() ? charge.account() : charge.account().parent();
 
     for (var each = first; each != null && each.level() > 0; each = each.parent()) {
-      if (each.bytes() + more <= each.partOf(limit / 4)) {
+      if (each.workingBytes() + more <= each.partOf(workingLimit / 4)) {
         level = each.level();
       }
     }
     return level;
   }
 
-  boolean admits(Charge charge, long more) {
-    if (hasRoom(charge, more)) {
-      return true;
-    }
-    // Unread responses do not count towards the threshold for an eviction, because their memory
-    // becomes free anyway: their clients either read them or are evicted after a timeout.
-    if (highestSmallLevel(charge, more) > 0 && bytes() - unreadBytes > limit / 4 * 3) {
-      evictions.evictLargest();
-      return bytes() + more <= limit;
-    }
-    evictions.onRefusal();
-    return false;
+  /// Whether a call's account is small, and lacks room only because others hold more than is
+  /// theirs.
+  boolean mayEvictFor(Charge charge, Need need, long more) {
+    return keptBytes() > workingLimit / 4 * 3
+        && highestSmallLevel(charge, more + marginOf(charge, need)) > 0;
   }
 
   void onChange(long more) {
     if (more > 0 && bytes() - unreadBytes > limit) {
       evictions.evictLargest();
-    } else if (more < 0 && !waiters.isEmpty()) {
+    } else if (more < 0 && hasWaiters()) {
       planWake();
     }
   }
@@ -211,53 +264,52 @@ public final class AccountTree {
   /// @param left the unread bytes of the charge after the change
   void onUnread(Charge charge, long more, long left) {
     unreadBytes += more;
+    if (more < 0) {
+      queue.onResponseRead();
+    }
     evictions.onUnread(charge, more, left);
   }
 
-  // The methods below manage the streams and responses that wait for memory.
+  void enqueue(Charge charge, Need need, long more, long heldBytes, Consumer<Boolean> then) {
+    queue.add(charge, need, more, heldBytes, then);
+    evictions.onShortage();
+    planWake();
+  }
 
-  void await(Charge charge, long more, boolean isResponse, Runnable then) {
-    waiters.put(charge, new Waiter(more, isResponse, then));
+  void pause(Charge stream, long more, Runnable then) {
+    paused.put(stream, new PausedStream(more, then));
     evictions.onShortage();
   }
 
   void forget(Charge charge) {
-    if (!waiters.isEmpty()) {
-      waiters.remove(charge);
+    if (!paused.isEmpty()) {
+      paused.remove(charge);
     }
   }
 
   boolean hasWaiters() {
-    return !waiters.isEmpty();
+    return !paused.isEmpty() || queue.size() > 0;
   }
 
   void planWake() {
     if (!isWakePlanned) {
       isWakePlanned = true;
-      ports.after(WAKE_NANOS, this::wake);
+      ports.after(WAKE_NANOS * (1 + queue.laneCount() / LANES_PER_WAKE), this::wake);
     }
   }
 
+  /// Streams go first, because a watcher that falls behind has to read the history.
   private void wake() {
     isWakePlanned = false;
     long promised = 0;
-
-    for (var charge : new ArrayList<>(waiters.keySet())) {
-      var waiter = waiters.get(charge);
-
-      if (waiter != null && mayContinue(charge, waiter, bytes() + promised)) {
-        // A waiting response that may now continue is not added to `promised`, because it reserves
-        // its memory itself.
-        promised += waiter.isResponse ? 0 : waiter.bytes;
-        waiters.remove(charge);
-        waiter.then.run();
+    for (var charge : new ArrayList<>(paused.keySet())) {
+      var stream = paused.get(charge);
+      if (stream != null && fits(charge, stream.bytes, workingBytes() + promised, 0, 0)) {
+        promised += stream.bytes;
+        paused.remove(charge);
+        stream.then.run();
       }
     }
-  }
-
-  private boolean mayContinue(Charge charge, Waiter waiter, long held) {
-    return waiter.isResponse
-        ? !mustResponseWait(charge, waiter.bytes, held)
-        : fits(charge, waiter.bytes, 0, held);
+    queue.serve();
   }
 }

@@ -2,6 +2,9 @@ package io.quorate.base.accounts;
 
 import static io.quorate.base.InvariantException.require;
 
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /// The memory that one call holds in its account.
 ///
 /// The call's transport and its handler end at different times, so each of them holds the charge.
@@ -13,6 +16,9 @@ public final class Charge {
 
   /// The value that stands for "no deadline" in a call's deadline.
   public static final long NEVER = Long.MAX_VALUE;
+
+  /// A call that has more time than twice this needs no more than this to finish after a wait.
+  private static final long FINISH_NANOS = 5_000_000_000L;
 
   private final AccountTree tree;
   private final Client client;
@@ -26,6 +32,10 @@ public final class Charge {
   /// The part of the charged bytes that is reserved for a response.
   private long reservedBytes;
 
+  /// The call's place in the [RoomQueue], and the part of the charged bytes that counts there.
+  private RoomQueue.@Nullable Waiter waiter;
+
+  private long waitingBytes;
   private long deadline = NEVER;
 
   Charge(AccountTree tree, Client client, Account account) {
@@ -51,6 +61,7 @@ public final class Charge {
 
   public void release() {
     if (holders == 1) {
+      stopWaiting();
       dropUnread();
       reserveResponse(0);
       add(-bytes);
@@ -78,65 +89,102 @@ public final class Charge {
     if (!other.equals(account)) {
       other.onChargeOpened();
       other.add(bytes, 0);
+      other.addWaiting(waitingBytes);
       account.add(-bytes, 0);
+      account.addWaiting(-waitingBytes);
       account.onChargeClosed();
       account = other;
     }
   }
 
-  /// Whether the call may take `more` additional bytes of memory. This check reserves nothing.
+  /// Whether a call that cannot wait may take `more` additional bytes of memory. This check
+  /// reserves nothing.
   public boolean hasRoom(long more) {
-    return !isOpen() || tree.hasRoom(this, more);
+    return !isOpen() || isReserved(more) || tree.hasRoom(this, more);
   }
 
-  /// Like [#hasRoom], but for a call that is just beginning. If memory is short and the call's
-  /// account is within its share of the reserved memory, the client that holds the most memory may
-  /// be evicted to make room.
-  public boolean isAdmitted(long more) {
-    return !isOpen() || tree.admits(this, more);
+  /// A response may be a little larger than its reservation, because a hint may have been added.
+  private boolean isReserved(long more) {
+    return reservedBytes > 0 && more <= reservedBytes + Prices.SMALL_RESPONSE_BYTES;
   }
 
-  /// Runs an action in a later task, when the call has room. The action replaces any earlier one
-  /// that still waits.
-  public void awaitRoom(long more, Runnable then) {
-    if (isOpen()) {
-      tree.await(this, more, false, then);
+  /// Adds memory to the charge if there is room for it. For a response, the memory is reserved
+  /// until [#addUnread] uses it.
+  ///
+  /// @return false if the call has to wait, with [#awaitRoom]
+  public boolean takeRoom(Need need, long more) {
+    if (need == Need.RESPONSE) {
+      if (isReserved(more)) {
+        return true;
+      }
+      reserveResponse(0);
+    }
+    boolean fits = !isOpen() || (waiter == null && tree.admits(this, need, more));
+    if (fits) {
+      grant(need, more);
+    }
+    return fits;
+  }
+
+  void grant(Need need, long more) {
+    if (need == Need.RESPONSE) {
+      reserveResponse(more);
+    } else {
+      add(more);
     }
   }
 
-  /// Returns whether the call has room for `more` bytes, like [#hasRoom]. If it has no room, the
-  /// action is passed to [#awaitRoom].
+  /// Queues the call until it can take memory, as by [#takeRoom]. If it waits already, it keeps its
+  /// place and its callback, and only the amounts change.
+  ///
+  /// @param heldBytes the part of the charge that the call holds only because it waits
+  /// @param then gets true in a later task. It gets false, perhaps at once, if the queue turns the
+  ///   call away
+  public void awaitRoom(Need need, long more, long heldBytes, Consumer<Boolean> then) {
+    if (isOpen()) {
+      tree.enqueue(this, need, more, Math.min(heldBytes, bytes), then);
+    }
+  }
+
+  /// Takes the call out of the queue for memory, without a callback.
+  public void stopWaiting() {
+    if (waiter != null) {
+      tree.queue().remove(waiter);
+    }
+  }
+
+  RoomQueue.@Nullable Waiter waiter() {
+    return waiter;
+  }
+
+  long waitingBytes() {
+    return waitingBytes;
+  }
+
+  void setWaiter(RoomQueue.@Nullable Waiter place, long heldBytes) {
+    waiter = place;
+    account.addWaiting(heldBytes - waitingBytes);
+    waitingBytes = heldBytes;
+  }
+
+  /// Returns whether a stream has room for further responses, like [#hasRoom]. If not, the action
+  /// runs in a later task when it has. It replaces any earlier action that still waits.
   public boolean hasRoomOrAwaits(long more, Runnable then) {
     boolean hasRoom = hasRoom(more);
     if (!hasRoom) {
-      awaitRoom(more, then);
+      tree.pause(this, more, then);
     }
     return hasRoom;
   }
 
-  /// Whether a response should wait until the client has read its earlier ones. While memory is
-  /// short, a connection's responses may take only half of what its account has left, so that its
-  /// further calls are still admitted.
-  public boolean mustResponseWait(long more) {
-    return isOpen() && more > Prices.SMALL_RESPONSE_BYTES && tree.mustResponseWait(this, more);
+  /// Reports that more of a request has arrived for which the call has taken room. The calls that
+  /// wait behind it then know that this room will become free.
+  public void onProgress() {
+    tree.queue().onProgress();
   }
 
-  /// Runs an action in a later task, when [#mustResponseWait] no longer holds.
-  public void awaitResponse(long more, Runnable then) {
-    if (isOpen()) {
-      tree.await(this, more, true, then);
-    }
-  }
-
-  /// Returns the number of bytes sent so far on the call's connection. The number grows as long as
-  /// the client reads.
-  public long sentBytesOfConnection() {
-    return client.sentBytes();
-  }
-
-  /// Sets the memory that is reserved for a response which is not complete yet.
-  public void reserveResponse(long size) {
-    if (isOpen()) {
+  private void reserveResponse(long size) {
+    if (isOpen() && size != reservedBytes) {
       long more = size - reservedBytes;
       reservedBytes = size;
       client.addResponses(more);
@@ -159,6 +207,7 @@ public final class Charge {
   /// have left the node.
   public void addUnread(long more) {
     if (isOpen() && more != 0) {
+      reserveResponse(0);
       unreadBytes += more;
       require(unreadBytes >= 0, "a call holds %s unread bytes", unreadBytes);
       client.addResponses(more);
@@ -200,13 +249,15 @@ public final class Charge {
     return deadline == NEVER ? NEVER : Math.max(0, deadline - tree.ports().now());
   }
 
-  /// How long the call may wait in a queue: half of the time that it has left.
+  /// How long the call may wait in a queue, and still finish in time. It keeps half of the time
+  /// that it has left, but no more than five seconds.
   public long patience() {
-    return deadline == NEVER ? NEVER : nanosLeft() / 2;
+    long left = nanosLeft();
+    return left == NEVER ? NEVER : left - Math.min(left / 2, FINISH_NANOS);
   }
 
   /// Returns the time at which a wait that begins now will have used up the call's [#patience].
-  long halfway() {
+  long endOfPatience() {
     return deadline == NEVER ? NEVER : tree.ports().now() + patience();
   }
 

@@ -119,6 +119,7 @@ public final class Client {
   /// Counts bytes that the transport has sent, which shows that the client reads.
   public void onSent(long bytes) {
     sentBytes += bytes;
+    tree.queue().onResponseRead();
   }
 
   long sentBytes() {

@@ -108,6 +108,7 @@ final class Evictions {
         evict(charge.account(), "it has not read its responses for 5 s, and memory is short");
       }
     }
+    tree.queue().checkProgress();
     if (tree.hasWaiters()) {
       tree.planWake(); // an account's share also grows when other accounts disappear
       onShortage();
@@ -120,16 +121,18 @@ final class Evictions {
   void evictLargest() {
     if (!isChoosing) {
       isChoosing = true;
-      tree.ports().after(0, () -> evictAbove(tree.limit() / 4 * 3));
+      tree.ports().after(0, () -> evictAbove(tree.workingLimit() / 4 * 3));
     }
   }
 
   private void evictAbove(long bytes) {
-    isChoosing = tree.bytes() - tree.unreadBytes() > bytes;
+    isChoosing = tree.keptBytes() > bytes;
 
     if (isChoosing) {
-      evict(largest(Account::bytes), "it holds more memory than any other, and memory is short");
-      tree.ports().after(RELEASE_NANOS, () -> evictAbove(tree.limit() / 16 * 13));
+      evict(
+          largest(Account::workingBytes),
+          "it holds more memory than any other, and memory is short");
+      tree.ports().after(RELEASE_NANOS, () -> evictAbove(tree.workingLimit() / 16 * 13));
     }
   }
 
@@ -144,7 +147,7 @@ final class Evictions {
 
   /// Finds the connection to evict, by descending from the root into the largest child account on
   /// each level. Among connections of equal size, it takes the one that has been idle longest.
-  private Account largest(Function<Account, Long> size) {
+  Account largest(Function<Account, Long> size) {
     var order =
         Comparator.comparing(size)
             .thenComparingLong(each -> each.client() == null ? 0 : -each.client().usedAt());

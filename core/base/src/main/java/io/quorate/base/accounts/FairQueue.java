@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class FairQueue<T> {
   /// A piece of work that has been taken from the queue to be run.
   ///
-  /// @param isLate whether the work has waited for half of the time that its call had left. It
-  ///   should then be refused, because its caller would probably cancel it before the answer
+  /// @param isLate whether the work has waited longer than its call's [Charge#patience]. It should
+  ///   then be refused, because its caller would probably cancel it before the answer
   public record Turn<T>(T work, long price, boolean isLate) {}
 
   private record Entry<T>(T work, long price, Charge charge, long lateAt) {}
@@ -70,7 +70,7 @@ public final class FairQueue<T> {
   ///
   /// @param price the estimated cost of the work, at least 1; see [Prices]
   public void add(Charge charge, long price, T work) {
-    var entry = new Entry<>(work, price, charge, charge.halfway());
+    var entry = new Entry<>(work, price, charge, charge.endOfPatience());
 
     if (size++ == 0) {
       only = entry;

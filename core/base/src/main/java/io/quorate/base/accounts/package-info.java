@@ -9,6 +9,7 @@
 /// | [Account] | one node of the tree, which exists while a call or a connection uses it |
 /// | [Client] | a connection, which the node may close |
 /// | [Charge] | the memory that one call holds |
+/// | [RoomQueue] | the calls that wait for memory |
 /// | [Evictions] | closes the connections that keep others from getting room |
 /// | [FairQueue] | serves the account that has used least, by the [Prices] of work |
 @NullMarked

@@ -34,12 +34,12 @@ class AccountTreeTest {
   }
 
   @Test
-  void loneCallerGetsThreeQuartersAndItsNeighbourHalfOfTheRest() {
+  void loneCallerGetsThreeQuartersOfTheWorkingMemoryAndItsNeighbourHalfOfTheRest() {
     fill(call("a", "ann", "1"), false);
-    assertThat(tree.bytes()).isBetween(47 * MIB, 48 * MIB);
+    assertThat(tree.bytes()).isBetween(41 * MIB, 42 * MIB);
 
     fill(call("b", "bob", "1"), false);
-    assertThat(tree.bytes()).isBetween(55 * MIB, 56 * MIB);
+    assertThat(tree.bytes()).isBetween(48 * MIB, 49 * MIB);
   }
 
   /// An attacker floods the tree with new accounts, one level below the level at which its path
@@ -80,13 +80,13 @@ class AccountTreeTest {
   @Test
   void unreadResponsesAreKeptUntilMemoryIsShortAndThenOnlyThoseOfSmallAccounts() {
     var frozen = call("a", "ann", "frozen");
-    frozen.addUnread(47 * MIB);
+    frozen.addUnread(41 * MIB);
     call("b", "bob", "slow").addUnread(MIB / 2);
     ports.run(60 * SECOND);
     assertThat(closed).isEmpty();
 
     var woken = new ArrayList<String>();
-    call("a", "ann", "healthy").awaitRoom(12 * MIB, () -> woken.add("healthy"));
+    call("a", "ann", "healthy").hasRoomOrAwaits(12 * MIB, () -> woken.add("healthy"));
     ports.run(2 * SECOND);
     assertThat(closed).containsExactly("frozen");
     assertThat(ports.log)
@@ -146,22 +146,6 @@ class AccountTreeTest {
     fill(reader, true);
     ports.run(2 * SECOND);
     assertThat(closed).containsExactly("reader");
-  }
-
-  @Test
-  void largestConnectionMakesWayForASmallAccountButNotForItself() {
-    var leaking = call("a", "ann", "1");
-    fill(leaking, false);
-    assertThat(leaking.isAdmitted(10_000)).isFalse();
-    ports.run(SECOND);
-    assertThat(closed).isEmpty();
-    assertThat(ports.log).singleElement().asString().contains("calls are refused", "the user ann");
-
-    leaking.add(6 * MIB); // calls that never send their request
-    assertThat(call("a", "ann", "1").isAdmitted(10_000)).isTrue();
-    ports.run(SECOND);
-    assertThat(closed).containsExactly("1");
-    assertThat(leaking.client().isEvicted()).isTrue();
   }
 
   @Test

@@ -3,48 +3,33 @@ package io.quorate.services.auth;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
-import io.quorate.base.Bytes;
-import io.quorate.base.accounts.Charge;
 import io.quorate.services.rpc.ApiMethod;
-import io.quorate.services.rpc.CallAudit;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Demand;
-import io.quorate.services.rpc.Effect;
-import io.quorate.services.rpc.Gate;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
-import io.quorate.services.traffic.Traffic;
+import io.quorate.services.rpc.Verdict;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.Permit;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.Rights;
 import io.quorate.store.cluster.users.User;
-import io.quorate.store.etcd.command.Authority;
-import io.quorate.store.etcd.command.Command;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The client of one call or stream, and its rights as of the last check.
-final class CheckedCaller implements Caller {
+public final class CheckedCaller {
   private final MinPolicyVersions minVersions;
   private final Logins logins;
   private final ApiMethod<?> method;
   private final Credentials credentials;
-  private final CallTimer timer;
-  private final Charge charge;
-  private final Gate gate;
-
-  /// Supplies the rights that the call needs for as long as it lasts. It is only used while
-  /// authentication is on.
-  private final Supplier<Demand> standing;
 
   private Permit permit = Permit.ANONYMOUS;
 
@@ -62,84 +47,31 @@ final class CheckedCaller implements Caller {
   /// The user's name for the audit log; empty if no user is known.
   private String name = "";
 
-  /// The meter that counts this call's traffic; null until the caller has been identified.
-  private Traffic.@Nullable Meter meter;
-
-  /// The writer of this call's lines in the audit log; null if there is no audit log.
-  private @Nullable AuditedCall audited;
-
   CheckedCaller(
-      MinPolicyVersions minVersions,
-      Logins logins,
-      ApiMethod<?> method,
-      Credentials credentials,
-      CallTimer timer,
-      Charge charge,
-      Gate gate,
-      Supplier<Demand> standing) {
-    this.charge = charge;
-    this.gate = gate;
+      MinPolicyVersions minVersions, Logins logins, ApiMethod<?> method, Credentials credentials) {
     this.minVersions = minVersions;
     this.logins = logins;
     this.method = method;
     this.credentials = credentials;
-    this.timer = timer;
-    this.standing = standing;
   }
 
-  @Override
   public Permit permit() {
     return permit;
   }
 
-  @Override
-  public Authority authority(int group, Command command) {
-    return permit.authority(group, command);
-  }
-
-  @Override
+  /// See [Caller#home].
   public int home() {
     return home;
   }
 
-  @Override
-  public CallTimer timer() {
-    return timer;
-  }
-
-  Traffic.@Nullable Meter meter() {
-    return meter;
-  }
-
-  void meterBy(Traffic.Meter ofAccount) {
-    meter = ofAccount;
-  }
-
-  void auditBy(AuditedCall call) {
-    audited = call;
-  }
-
-  @Override
-  public CallAudit audit() {
-    return requireNonNullElse(audited, CallAudit.NONE);
-  }
-
-  /// Writes the outcome of a request to the audit log, if there is one: see
-  /// [AuditedCall#onRequest].
-  void audit(Bytes request, Code outcome) {
-    if (audited != null) {
-      audited.onRequest(request, outcome);
-    }
-  }
-
-  void onRouted() {
+  public void onRouted() {
     isRouted = true;
   }
 
   /// Whether the caller may be a tenant's user that this node does not know as one yet. For such a
   /// user, `default` stands for the tenant's own group. So the call must not be routed to the real
   /// `default` before the node has caught up with the policy.
-  boolean mayHaveUnknownHome(Rpc.Metadata metadata) {
+  private boolean mayHaveUnknownHome(Rpc.Metadata metadata) {
     boolean hasCredentials =
         credentials.token() != null
             || credentials.commonName() != null
@@ -169,79 +101,72 @@ final class CheckedCaller implements Caller {
     return claimed != null && present != null && present.continues(claimed) ? present : null;
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 
   /// Whether the token that was accepted earlier has been logged out since.
-  boolean isLoggedOut() {
+  public boolean isLoggedOut() {
     return loggedIn != null && logins.isLoggedOut(loggedIn.token());
   }
 
   /// Whether the token that was accepted earlier has lapsed since: see [Logins#hasLapsed].
-  boolean hasLapsed() {
+  public boolean hasLapsed() {
     return loggedIn != null && logins.hasLapsed(loggedIn);
   }
 
   /// Whether this call has presented a token that an earlier check accepted.
-  boolean hasLoggedIn() {
+  public boolean hasLoggedIn() {
     return loggedIn != null;
   }
 
-  @Override
+  /// See [Caller#isOutdated].
   public boolean isOutdated() {
     return permit.version() < minVersions.policy().versionOf(home);
   }
 
   /// Whether the last check of the caller's rights is still current, so that data may be sent
   /// without another check.
-  boolean isCurrent() {
+  public boolean isCurrent() {
     return !isOutdated() && !minVersions.isBehind(home);
   }
 
-  @Override
-  public void checkAgain(Runnable allowed, Consumer<RpcError> failed) {
+  /// Whether a group here holds data that a newer policy than this node's may protect.
+  public boolean isBehind() {
+    return minVersions.isBehind(home);
+  }
 
-    checkNewest(standing, allowed, denial -> failed.accept(method.errorOf(denial)), failed);
+  /// Whether a stream that was allowed under a version of the policy may send data without another
+  /// check.
+  public boolean maySend(long allowedIn) {
+    return allowedIn >= minVersions.policy().versionOf(home) && !isBehind() && !hasLapsed();
   }
 
   /// The user whom the credentials name; null if this node knows none.
-  @Nullable User claimedUser() {
+  public @Nullable User claimedUser() {
     return loggedIn != null ? loggedIn.user() : logins.userOf(credentials);
   }
 
-  @Override
-  public Charge charge() {
-    return charge;
-  }
-
-  @Override
-  public boolean takeTurn(long price, Runnable later) {
-    boolean passes = gate.passes(price);
-    if (!passes) {
-      gate.await(charge, price, method.effect() == Effect.RENEWS, _ -> later.run());
-    }
-    return passes;
-  }
-
-  /// Runs `then` if authentication is off, or if the caller is a known user. This does not yet
+  /// Passes a call if authentication is off, or if the caller is a known user. This does not yet
   /// authorize any request.
-  ///
-  /// @param failed receives the error if this node cannot catch up with the newest policy
-  void requireUser(Runnable then, Consumer<Failure> denied, Consumer<RpcError> failed) {
-    if (!isStranger()) {
-      then.run();
-      return;
-    }
-    minVersions.catchUp(
-        () -> {
-          if (isStranger()) {
-            denied.accept(strangersDenial());
-          } else {
-            then.run();
-          }
-        },
-        failed);
+  public Verdict requireUser() {
+    return isStranger()
+        ? afterCatchUp(() -> isStranger() ? deny(strangersDenial()) : Verdict.PASS)
+        : Verdict.PASS;
+  }
+
+  private Verdict afterCatchUp(Supplier<Verdict> verdict) {
+    return Verdict.await(
+        CallTimer.Phase.RIGHTS,
+        call -> minVersions.catchUp(() -> call.resume(verdict.get()), call::refuse));
+  }
+
+  /// Refuses the present request. A change of the user's tenant ends a whole stream, and so does a
+  /// request that cannot be decoded.
+  public Verdict deny(Failure why) {
+    boolean endsAll =
+        why == Failure.MALFORMED_REQUEST || why == Failure.HOME_LOST || why == Failure.HOME_CHANGED;
+    return new Verdict.Refuse(method.errorOf(why), !endsAll);
   }
 
   private Failure strangersDenial() {
@@ -259,20 +184,32 @@ final class CheckedCaller implements Caller {
   /// Checks a request against this node's copy of the policy. If that copy denies the request, the
   /// node catches up and checks it against the newest policy.
   ///
-  /// @param failed receives the error if this node cannot catch up with the newest policy
-  void check(
-      Supplier<Demand> demand,
-      Runnable allowed,
-      Consumer<Failure> denied,
-      Consumer<RpcError> failed) {
-    if (denial(demand) == null) {
-      allowed.run();
-    } else {
-      checkNewest(demand, allowed, denied, failed);
+  /// @param onCaughtUp runs if the newest policy has allowed the request
+  public Verdict check(Supplier<Demand> demand, Rpc.Metadata metadata, Runnable onCaughtUp) {
+    var denial = denial(demand);
+    if (denial == null && !mayHaveUnknownHome(metadata)) {
+      return Verdict.PASS;
+    } else if (denial != null && demand.get().invalid() != null) {
+      return Verdict.refuse(denial);
     }
+    return checkNewest(demand, onCaughtUp);
   }
 
-  void checkNewest(
+  public Verdict checkNewest(Supplier<Demand> demand, Runnable onAllowed) {
+    return afterCatchUp(() -> {
+      var denial = denial(demand);
+      if (denial != null) {
+        return deny(denial);
+      }
+      onAllowed.run();
+      return Verdict.PASS;
+    });
+  }
+
+  /// Checks a call that has passed its stages against the newest policy.
+  ///
+  /// @param failed receives the error if this node cannot catch up with that policy
+  public void checkNewest(
       Supplier<Demand> demand,
       Runnable allowed,
       Consumer<Failure> denied,
@@ -291,7 +228,7 @@ final class CheckedCaller implements Caller {
 
   /// Returns the reason why this node's policy denies a request. If the policy allows the request,
   /// this method renews the caller's permit and returns null.
-  @Nullable Failure denial(Supplier<Demand> asked) {
+  public @Nullable Failure denial(Supplier<Demand> asked) {
     var policy = minVersions.policy();
     if (!policy.isEnabled()) {
       permit =

@@ -1,11 +1,9 @@
 /// Checks who is calling and what the caller may do, and serves etcd's `Auth` API.
 ///
-/// All calls of clients pass the [io.quorate.services.auth.Authorizer], whatever their transport.
-/// The declaration of each method, an [io.quorate.services.rpc.ApiMethod], has the right that it
-/// needs. The package `store.cluster.users` explains versions of the policy and minimum versions.
-///
-/// A large request is parsed only after [io.quorate.services.auth.LargeRequests] has checked its
-/// limits and its caller.
+/// Each call of a client has a [io.quorate.services.auth.CheckedCaller], which the stages in
+/// `calls` ask. The declaration of each method, an [io.quorate.services.rpc.ApiMethod], has the
+/// right that it needs. The package `store.cluster.users` explains versions of the policy and
+/// minimum versions.
 ///
 /// **Promise.** After a change of users or roles is answered, no write that it forbids is accepted,
 /// and no read or watch that it forbids reveals a later write. Four rules keep this promise:

@@ -87,8 +87,10 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
   public void inspect(
       TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
     Runnable inspect = () -> inspectAdmitted(id, part, reply, then);
-    group.whenConfirmed(
-        group.replyTo(reply), () -> group.quota().admit(part.writes(), reply, inspect));
+    group
+        .availability()
+        .whenConfirmed(
+            group.replyTo(reply), () -> group.quota().admit(part.writes(), reply, inspect));
   }
 
   private void inspectAdmitted(

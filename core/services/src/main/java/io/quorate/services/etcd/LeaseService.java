@@ -185,7 +185,9 @@ final class LeaseService {
 
   private void timeToLive(Rpc.Metadata metadata, LeaseTimeToLiveRequest request, Rpc.Reply reply) {
     if (served.group().awaitsDefault()) {
-      served.whenConfirmed(served.replyTo(reply), () -> timeToLive(metadata, request, reply));
+      served
+          .availability()
+          .whenConfirmed(served.replyTo(reply), () -> timeToLive(metadata, request, reply));
     } else if (request.getKeys()) {
       withKeys(request.getID(), readable(metadata), reply);
     } else {

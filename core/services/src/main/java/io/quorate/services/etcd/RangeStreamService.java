@@ -141,7 +141,7 @@ final class RangeStreamService {
       if (responses.isReady()) {
         served.answer(outcome, this);
       } else {
-        fail(Failure.TOO_MANY_WAITING_RESPONSES);
+        waiting = true; // the response is dropped, and read again when there is room
       }
     }
 
@@ -242,7 +242,8 @@ final class RangeStreamService {
     @Override
     public void onReady() {
       if (waiting && range != null) {
-        readNext(range);
+        waiting = false;
+        begin(range);
       }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.SnapshotResponse;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.LeaderlessStreams;
 import io.quorate.services.groups.ServedGroup;
@@ -35,6 +36,7 @@ final class SnapshotService {
               Effect.CONTROLS_DATA,
               Right.OWNER_READS)
               .at("maintenance/snapshot")
+              .needingRoom(_ -> SnapshotService.STREAM_BYTES)
               .stream(Right.ToOpen.OWNER, SnapshotService::open));
 
   /// Maximum number of open snapshots. Each keeps the files of its state from being deleted.
@@ -55,17 +57,16 @@ final class SnapshotService {
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {
-    var charge = metadata.caller().charge();
-    if (streams.size() >= MAX_STREAMS || !charge.isAdmitted(STREAM_BYTES)) {
+    if (streams.size() >= MAX_STREAMS) {
       responses.fail(Failure.TOO_MANY_REQUESTS);
       return IgnoredRequests.INSTANCE;
     }
-    charge.add(STREAM_BYTES);
-    return leaderless.openLocal(metadata, responses, () -> open(responses));
+    return leaderless.openLocal(
+        metadata, responses, () -> open(responses, metadata.caller().charge()));
   }
 
-  private Stream open(StreamRpc.Responses responses) {
-    var stream = new Stream(responses);
+  private Stream open(StreamRpc.Responses responses, Charge charge) {
+    var stream = new Stream(responses, charge);
     streams.add(stream);
     responses.requestNext();
     return stream;
@@ -73,13 +74,15 @@ final class SnapshotService {
 
   private final class Stream implements StreamRpc.Requests {
     private final StreamRpc.Responses responses;
+    private final Charge charge;
     private @Nullable SnapshotSender sender;
     private long taken;
     private boolean asked;
 
     private boolean over;
 
-    Stream(StreamRpc.Responses responses) {
+    Stream(StreamRpc.Responses responses, Charge charge) {
+      this.charge = charge;
       this.responses = responses;
     }
 
@@ -89,6 +92,7 @@ final class SnapshotService {
         return;
       }
       asked = true;
+      charge.add(STREAM_BYTES);
       if (served.group().leadership().leader() == null) {
         take();
       } else {

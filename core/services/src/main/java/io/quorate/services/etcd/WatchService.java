@@ -22,6 +22,10 @@ import java.util.Set;
 
 /// etcd's `Watch` (etcd-102 to 151). It is local to the node, so it continues through an election.
 final class WatchService {
+  /// The memory that must be free in the caller's account before a new watcher is created, so that
+  /// the existing watchers of a nearly full account still get events.
+  private static final int HEADROOM_BYTES = 256 << 10;
+
   static final MethodTable<WatchService> METHODS =
       MethodTable.of(
           ApiMethod.of(
@@ -30,6 +34,7 @@ final class WatchService {
               Effect.READS_DATA,
               call -> toWatch(call.keys(), call.request()))
               .at("watch")
+              .needingRoom(request -> request.hasCreateRequest() ? HEADROOM_BYTES : 0)
               .stream(WatchService::toOpen, WatchService::open));
 
   /// The number of timer ticks in one interval of progress notifications.

@@ -32,10 +32,6 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// The watch id of responses that concern no watcher or all of them.
   private static final long NONE = -1;
 
-  /// The memory that must be free in the caller's account before a new watcher is created, so that
-  /// the existing watchers of a nearly full account still get events.
-  private static final int HEADROOM_BYTES = 256 << 10;
-
   private static final class OwnWatcher {
     final Watcher watcher;
     final boolean notifies;
@@ -118,7 +114,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
 
   @Override
   public void onRefused(Failure why) {
-    refuse(statusOf(why));
+    refuse(statusOf(why == Failure.TOO_MANY_REQUESTS ? Failure.TOO_MANY_WATCHES : why));
     askForMore();
   }
 
@@ -205,8 +201,6 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
       refuse("quorate: negative watch ID: use a positive one, or 0 to let the server choose");
     } else if (watchers.containsKey(asked) && asked != 0) {
       refuse("mvcc: duplicate watch ID provided on the WatchStream");
-    } else if (!caller.charge().isAdmitted(HEADROOM_BYTES)) {
-      refuse(statusOf(Failure.TOO_MANY_WATCHES));
     } else {
       accept(request, keys, asked == 0 ? freeId() : asked);
     }

@@ -2,7 +2,6 @@ package io.quorate.services.forwarding;
 
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
-import io.quorate.base.accounts.Charge;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 
@@ -10,15 +9,9 @@ import io.quorate.services.rpc.RpcError;
 /// other node cancels it too.
 final class ForwardedCall implements Attempts.Listener {
   private final Attempts attempts;
-  private final Charge charge;
   private final Rpc.Reply reply;
 
-  /// The bytes reserved in the caller's account for the response that is on its way from the
-  /// serving node.
-  private int reservedBytes;
-
-  ForwardedCall(Attempts attempts, Charge charge, Rpc.Reply reply) {
-    this.charge = charge;
+  ForwardedCall(Attempts attempts, Rpc.Reply reply) {
     this.attempts = attempts;
     this.reply = reply;
   }
@@ -41,7 +34,6 @@ final class ForwardedCall implements Attempts.Listener {
     if (message instanceof Message.Waiting(long bytes)) {
       reserve((int) Math.min(bytes, Integer.MAX_VALUE));
     } else if (message instanceof Message.End(var status, var metadata, var response)) {
-      release();
       metadata.forEach(reply::metadata);
       if (status.code() == Code.OK) {
         var hinted = attempts.withHint(response);
@@ -53,24 +45,15 @@ final class ForwardedCall implements Attempts.Listener {
   }
 
   private void reserve(int bytes) {
-    if (charge.hasRoom(bytes)) {
-      charge.addUnread(bytes);
-      reservedBytes += bytes;
+    if (reply.makeRoom(bytes)) {
       attempts.send(new Message.Taken(bytes));
     } else {
       attempts.close();
-      onFailure(RpcError.of(Failure.TOO_MUCH_UNREAD));
     }
-  }
-
-  private void release() {
-    charge.addUnread(-reservedBytes);
-    reservedBytes = 0;
   }
 
   @Override
   public void onFailure(RpcError error) {
-    release();
 
     reply.fail(error);
   }

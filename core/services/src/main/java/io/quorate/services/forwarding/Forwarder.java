@@ -64,7 +64,7 @@ public final class Forwarder {
   public Rpc unary(String method, int group) {
     return (metadata, request, reply) -> {
       var open = new Message.Open(method, group, metadata, request);
-      new ForwardedCall(attempts(open), metadata.caller().charge(), reply).begin();
+      new ForwardedCall(attempts(open), reply).begin();
     };
   }
 

@@ -2,13 +2,12 @@ package io.quorate.services.groups;
 
 import io.quorate.node.GroupTasks;
 import io.quorate.node.requests.Callback;
-import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.cluster.restore.GroupLoader;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.storage.mvcc.RevisionFloor;
 
-/// Gives a group of a restored cluster its [RevisionFloor]. Until the group has its floor, it
-/// refuses its clients.
+/// Gives a group of a restored cluster its [RevisionFloor]. Until then, its [Availability] holds
+/// clients back.
 final class FloorGate {
   private final ServedGroup served;
 
@@ -26,22 +25,11 @@ final class FloorGate {
         done -> propose(() -> done.after(GroupTasks.RETRY_NANOS)));
   }
 
-  /// Makes the unary calls of a method wait until the restored group knows the revision at which it
-  /// continues (its floor), but no longer than a write would wait. The calls continue in the next
-  /// turn of the node loop, because the result of the command that sets the floor arrives while the
-  /// replica is applying an entry.
-  void delay(String method, RpcMethods rpcs) {
-    rpcs.unary()
-        .computeIfPresent(
-            method,
-            (_, rpc) ->
-                (metadata, request, reply) -> {
-                  if (isAwaited()) {
-                    propose(() -> served.node().after(0, () -> rpc.call(metadata, request, reply)));
-                  } else {
-                    rpc.call(metadata, request, reply);
-                  }
-                });
+  /// Runs `then` when the group has its floor, but no later than a write would fail. It runs in the
+  /// next turn of the node loop, because the result of the command that sets the floor arrives
+  /// while the replica is applying an entry.
+  void await(Runnable then) {
+    propose(() -> served.node().after(0, then));
   }
 
   /// Proposes the command that sets the group's revision floor.

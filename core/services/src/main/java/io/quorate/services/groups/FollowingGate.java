@@ -1,16 +1,12 @@
 package io.quorate.services.groups;
 
-import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.FollowingFigures;
 import io.quorate.node.Node;
-import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.following.Following;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/// Keeps clients away from a group while it follows an etcd, and tells operators how far the
-/// copying has come.
+/// Tells operators how far a group has come in following an etcd.
 public final class FollowingGate {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -23,12 +19,6 @@ public final class FollowingGate {
     this.node = node;
     this.store = store;
     this.reportedAt = node.now();
-  }
-
-  /// The error for clients while the group is closed to them; otherwise null. It must not be "no
-  /// leader", because that ends the watches of etcd's clients for good.
-  @Nullable RpcError refusal() {
-    return store.following().phase().isClosed() ? RpcError.of(Failure.FOLLOWING) : null;
   }
 
   void onProgress() {

@@ -8,7 +8,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
-import io.quorate.node.Fitness;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
@@ -19,7 +18,6 @@ import io.quorate.services.contention.Notices;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.space.Quota;
 import io.quorate.store.KvStore;
@@ -37,7 +35,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// One group on this node, as its services use it: proposes the commands of callers, waits for
 /// barriers, and encodes answers with the group's header.
@@ -56,8 +53,6 @@ public final class ServedGroup {
   /// refused (etcd-14).
   private static final long MAX_UNAPPLIED = 5_000;
 
-  private static final RpcError CORRUPT = RpcError.of(CallFailure.CORRUPT);
-
   private final Node<Outcome> node;
   private final String name;
   private final Group<Outcome> group;
@@ -73,7 +68,7 @@ public final class ServedGroup {
   private final ReplicatedMemory memory;
   private final LeaderlessStreams leaderless;
   private final FollowingGate following;
-  private final FloorGate floor = new FloorGate(this);
+  private final Availability availability;
   private final TreeRestrictions restrictions;
   private final GroupLoad load = new GroupLoad();
   private final GroupLoad localReads = new GroupLoad();
@@ -103,6 +98,8 @@ public final class ServedGroup {
     this.maxRequestBytes = maxRequestBytes;
     this.locks = locks;
     this.memory = memory;
+    var floor = new FloorGate(this);
+    this.availability = new Availability(node, group, store, floor);
     this.leaderMoves = new LeaderMoves(node, group);
     this.disks = new OldestDiskIds(node);
     this.tasks = new GroupTasks(node, group);
@@ -112,7 +109,6 @@ public final class ServedGroup {
     this.following = new FollowingGate(node, store);
     group.onProgress(following::onProgress);
     floor.addTo(tasks);
-    group.judgeDataBy(id -> store.alarms().isCorrupt(id));
   }
 
   public Node<Outcome> node() {
@@ -310,38 +306,18 @@ public final class ServedGroup {
 
   /// Lets clients call the methods of a service.
   public <S> void offer(MethodTable<S> methods, S service) {
-    for (var row : methods.rows()) {
-      row.binder().bind(service, group, rpcs);
-      var name = row.method().name();
-      if (!row.method().servesWhileFollowing()) {
-        rpcs.refuseWhile(name, this::refusal);
-        floor.delay(name, rpcs);
-      } else if (rpcs.streams().containsKey(name)) {
-        // Of the methods that are served while the group follows an etcd, only backups are streams.
-        // A corrupt replica must refuse backups.
-        rpcs.refuseWhile(name, () -> isCorrupt() ? CORRUPT : null);
-      }
-    }
+    methods.rows().forEach(row -> row.binder().bind(service, rpcs));
   }
 
-  /// Why the group serves no clients now; null if it does.
-  private @Nullable RpcError refusal() {
-    if (isCorrupt()) {
-      return CORRUPT;
-    }
-    return floor.isAwaited() ? RpcError.of(Failure.JUST_RESTORED) : following.refusal();
-  }
-
-  /// Whether the alarm `CORRUPT` names this node. Its replica then serves only operators.
-  private boolean isCorrupt() {
-    return store.alarms().isCorrupt(node.id());
+  public Availability availability() {
+    return availability;
   }
 
   public FollowingGate following() {
     return following;
   }
 
-  /// The methods that this group offers to clients. They do not check the caller's rights.
+  /// The methods that this group offers to clients. They check neither rights nor [Availability].
   public RpcMethods rpcs() {
     return rpcs;
   }
@@ -412,7 +388,7 @@ public final class ServedGroup {
   /// Proposes a command, unless too many decided entries wait to be applied (etcd-14). If it meets
   /// a lock of a transaction across groups, it is proposed again after that transaction.
   public void propose(Caller caller, Command command, Callback<Outcome> call) {
-    whenFit(
+    availability.whenLeaderIsUsable(
         call,
         () -> {
           if (group.replica().backlog() > MAX_UNAPPLIED) {
@@ -436,17 +412,6 @@ public final class ServedGroup {
               call.onResult(outcome);
             },
             call::onFailure);
-  }
-
-  /// Runs `then` if this replica is available, and otherwise fails the call. After the node's
-  /// start, a replica may have to wait until the node has caught up with `default`. The check is
-  /// then made after that wait.
-  private void whenFit(Callback<?> call, Runnable then) {
-    if (group.awaitsDefault()) {
-      whenConfirmed(call, () -> whenFit(call, then));
-    } else if (isFit(call)) {
-      then.run();
-    }
   }
 
   /// Encodes a command with the authority of its caller.
@@ -477,36 +442,6 @@ public final class ServedGroup {
     return true;
   }
 
-  /// Whether this replica may take a call that needs the leader. Otherwise the call fails without
-  /// effect. A corrupt replica may take such calls, so that an operator can list and disarm its
-  /// alarm.
-  public boolean isFit(Callback<?> call) {
-    var refusal = group.fitness() == Fitness.CORRUPT ? null : group.fitness().refusal();
-    if (refusal != null) {
-      call.onFailure(refusal);
-    }
-    return refusal == null;
-  }
-
-  /// Runs `then` once the replica no longer [awaits `default`][Group#awaitsDefault]. After a usual
-  /// start of the node, the wait lasts for one read barrier. If `default` has no quorum, the call
-  /// fails without effect.
-  public void whenConfirmed(Callback<?> call, Runnable then) {
-    Runnable look =
-        () -> {
-          if (group.awaitsDefault()) {
-            call.onFailure(CallFailure.AWAITS_DEFAULT);
-          } else {
-            then.run();
-          }
-        };
-    if (group.awaitsDefault() && node.group().fitness() == Fitness.FIT) {
-      node.group().barrier(Callback.of(_ -> node.after(0, look), _ -> look.run()));
-    } else {
-      look.run();
-    }
-  }
-
   /// Returns a callback that answers a call with the result of its command.
   public Callback<Outcome> replyTo(Rpc.Reply reply) {
     return replyTo(reply, outcome -> answer(outcome, reply));
@@ -533,10 +468,14 @@ public final class ServedGroup {
   public void whenReadable(Callback<Outcome> call, Runnable read) {
     if (!options().hasLocalReads() || group.awaitsDefault()) {
       afterBarrier(call, read);
-    } else if (isFit(call)) {
-      boolean isLocal = group.readLocally(Callback.of(_ -> read.run(), call::onFailure));
-      (isLocal ? localReads : waitingReads).onCall(node.now());
+      return;
     }
+    availability.whenLeaderIsUsable(
+        call,
+        () -> {
+          boolean isLocal = group.readLocally(Callback.of(_ -> read.run(), call::onFailure));
+          (isLocal ? localReads : waitingReads).onCall(node.now());
+        });
   }
 
   /// Runs `then` after a read barrier, that is, when this node has applied everything that was
@@ -546,6 +485,7 @@ public final class ServedGroup {
   }
 
   public void afterBarrier(Callback<Outcome> call, Runnable then) {
-    whenFit(call, () -> group.barrier(Callback.of(_ -> then.run(), call::onFailure)));
+    availability.whenLeaderIsUsable(
+        call, () -> group.barrier(Callback.of(_ -> then.run(), call::onFailure)));
   }
 }

@@ -17,34 +17,33 @@ import io.quorate.api.TxnResponse;
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import java.util.Map;
+import io.quorate.services.rpc.Verdict;
 import java.util.function.Consumer;
 
 /// Calls the node's own services for services that are built on them. These calls have the same
 /// limits and errors as the calls of clients. Their rights follow from the rights of the call that
 /// causes them.
 final class LocalCalls {
-  private final Map<String, Rpc> rpcs;
+  private final ServedGroup served;
   private final Caller caller;
 
   /// Creates an instance that makes calls in the name of the node itself.
-  ///
-  /// @param rpcs the node's unary methods, by full name
-  LocalCalls(Map<String, Rpc> rpcs) {
-    this(rpcs, Caller.NODE);
+  LocalCalls(ServedGroup served) {
+    this(served, Caller.NODE);
   }
 
-  private LocalCalls(Map<String, Rpc> rpcs, Caller caller) {
-    this.rpcs = rpcs;
+  private LocalCalls(ServedGroup served, Caller caller) {
+    this.served = served;
     this.caller = caller;
   }
 
   /// Returns an instance that makes calls in the name of the client of a call.
   LocalCalls of(Rpc.Metadata metadata) {
-    return new LocalCalls(rpcs, metadata.caller());
+    return new LocalCalls(served, metadata.caller());
   }
 
   void txn(TxnRequest request, Consumer<RpcError> failed, Consumer<TxnResponse> then) {
@@ -71,9 +70,13 @@ final class LocalCalls {
       Parser<T> parser,
       Consumer<RpcError> failed,
       Consumer<T> then) {
-    var rpc = rpcs.get(method.getFullMethodName());
+    var rpc = served.rpcs().unary().get(method.getFullMethodName());
     if (rpc == null) {
       throw new IllegalStateException("the node does not provide " + method.getFullMethodName());
+    }
+    if (served.availability().forClients() instanceof Verdict.Refuse(var why, _)) {
+      failed.accept(why);
+      return;
     }
     rpc.call(
         Rpc.Metadata.NONE.by(caller),

@@ -17,7 +17,7 @@ public final class QueueServices {
   ///
   /// @param hub sends the changes of the group's store to watchers
   public static void addTo(ServedGroup services, WatchHub hub, OtherReplicas others) {
-    var calls = new LocalCalls(services.rpcs().unary());
+    var calls = new LocalCalls(services);
     services.offer(QueueService.METHODS, new QueueService(services, calls, hub));
     var queue = new OwnerQueue(services, calls, hub, services.leaderless(), others);
     services.offer(LockService.METHODS, new LockService(calls, queue));

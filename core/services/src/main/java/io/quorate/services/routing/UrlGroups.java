@@ -9,13 +9,8 @@ import io.quorate.api.ClusterGrpc;
 import io.quorate.api.Member;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
-import io.quorate.services.rpc.InterceptedReply;
-import io.quorate.services.rpc.Rpc;
-import io.quorate.services.rpc.RpcMethods;
-import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.NodeEntry;
 import java.util.List;
-import java.util.function.Function;
 
 /// Rewrites each list of members for a client that has connected at the URL of a group, so that the
 /// list shows the nodes' URLs for that group. With the ordinary URLs, a client that updates its
@@ -25,40 +20,15 @@ public final class UrlGroups {
 
   private UrlGroups() {}
 
-  /// Wraps the methods that return lists of members, so that they rewrite the client URLs in those
-  /// lists.
-  ///
-  /// @param directory the store of `default`
-  public static RpcMethods of(
-      RpcMethods all, ClusterView directory, Function<String, ApiMethod<?>> declared) {
-    return all.map(
-        declared,
-        (method, rpc) -> listsMembers(method) ? rewriting(method, rpc, directory) : rpc,
-        (_, stream) -> stream);
-  }
-
-  private static boolean listsMembers(ApiMethod<?> method) {
-    return ClusterGrpc.SERVICE_NAME.equals(method.descriptor().getServiceName());
-  }
-
-  private static Rpc rewriting(ApiMethod<?> method, Rpc rpc, ClusterView directory) {
+  /// Returns the response for a client at the URL of a group.
+  public static Bytes of(ApiMethod<?> method, Bytes response, String group, List<NodeEntry> nodes) {
+    if (!ClusterGrpc.SERVICE_NAME.equals(method.descriptor().getServiceName())) {
+      return response;
+    }
     var marshaller =
         (MethodDescriptor.PrototypeMarshaller<?>) method.descriptor().getResponseMarshaller();
     var prototype = (Message) requireNonNull(marshaller.getMessagePrototype());
-    return (metadata, request, reply) ->
-        rpc.call(
-            metadata,
-            request,
-            metadata.isGroupOfUrl()
-                ? new InterceptedReply(
-                    reply,
-                    response ->
-                        reply.complete(
-                            withUrlsOf(
-                                metadata.groupName(),
-                                directory.directory(),
-                                parse(prototype, response))))
-                : reply);
+    return withUrlsOf(group, nodes, parse(prototype, response));
   }
 
   private static Message parse(Message prototype, Bytes response) {

@@ -10,23 +10,21 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.services.rpc.ApiMethod;
-import io.quorate.services.rpc.InterceptedReply;
-import io.quorate.services.rpc.Rpc;
 
 /// Removes the term from an answer of `default` to the owner of a group, or to a client at the URL
 /// of a group. Such a client knows one cluster id, and with it the terms of its own group. Patroni
 /// refuses an answer with a lower term, but accepts one without a term.
-final class WithoutTerm {
+public final class WithoutTerm {
   private static final int HEADER_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
   private WithoutTerm() {}
 
-  static Rpc.Reply of(Rpc.Reply reply) {
-    return new InterceptedReply(reply, response -> reply.complete(rewrite(response)));
+  public static Bytes of(ApiMethod<?> method, Bytes response) {
+    return appliesTo(method) ? rewrite(response) : response;
   }
 
   /// Whether the responses of a method begin with a header.
-  static boolean appliesTo(ApiMethod<?> method) {
+  private static boolean appliesTo(ApiMethod<?> method) {
     var marshaller =
         (MethodDescriptor.PrototypeMarshaller<?>) method.descriptor().getResponseMarshaller();
     var first =

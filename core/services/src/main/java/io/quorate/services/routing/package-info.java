@@ -1,5 +1,5 @@
-/// Finds the replica that serves a call. [ReplicaRouting] chooses between this node and another
-/// one, and [GroupRouting] then passes the call to the services of its group.
+/// Tells other nodes which replicas this node knows, and adapts answers for a client to which one
+/// group is the whole cluster.
 @NullMarked
 package io.quorate.services.routing;
 

@@ -6,7 +6,6 @@ import io.grpc.MethodDescriptor;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.node.Group;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.Policy;
@@ -17,6 +16,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The declaration of a method of the client API. The stages of a call, the audit log and the JSON
@@ -68,6 +68,8 @@ public final class ApiMethod<Q> {
   private Predicate<Rpc.Metadata> isAboutReplica = _ -> false;
   private boolean isTimed;
   private boolean limitsItself;
+  private boolean servesUnderAnyLoad;
+  private @Nullable ToLongFunction<Q> spareBytes;
   private @Nullable Predicate<Q> waits;
   private @Nullable Needs<Q> needs;
   private @Nullable BiFunction<Q, Policy, String> target;
@@ -84,8 +86,9 @@ public final class ApiMethod<Q> {
     this.reader = reader;
     this.scope = scope;
     this.right = right;
+    this.servesUnderAnyLoad = scope == Scope.DIAGNOSTIC;
     this.servesWhileFollowing = scope != Scope.GROUP;
-    this.isTimed = scope.isRouted() && descriptor.getType() == MethodDescriptor.MethodType.UNARY;
+    this.isTimed = scope.isRouted() && isUnary();
   }
 
   /// Begins to declare a method whose requests are decoded by their generated protobuf class.
@@ -159,6 +162,19 @@ public final class ApiMethod<Q> {
     return this;
   }
 
+  /// Lets the calls of `root` pass without room and without a turn, as those for the status do.
+  public ApiMethod<Q> underAnyLoad() {
+    servesUnderAnyLoad = true;
+    return this;
+  }
+
+  /// Lets a request of the stream wait until its caller's account has this much memory to spare.
+  /// This is for requests after which the service holds more than before.
+  public ApiMethod<Q> needingRoom(ToLongFunction<Q> bytes) {
+    spareBytes = bytes;
+    return this;
+  }
+
   /// Declares that the method waits by design, so its calls never count as slow.
   public ApiMethod<Q> untimed() {
     isTimed = false;
@@ -199,7 +215,7 @@ public final class ApiMethod<Q> {
   public <S> MethodTable.Row<S> unaryWithBytes(EncodedHandler<S, Q> handler) {
     requireUnary(true);
     return new MethodTable.Row<>(
-        this, (service, group, rpcs) -> rpcs.unary().put(name(), bind(handler, service, group)));
+        this, (service, rpcs) -> rpcs.unary().put(name(), bind(handler, service)));
   }
 
   public <S> MethodTable.Row<S> stream(Right.ToOpen rightToOpen, StreamHandler<S> handler) {
@@ -207,23 +223,19 @@ public final class ApiMethod<Q> {
     toOpen = rightToOpen;
     return new MethodTable.Row<>(
         this,
-        (service, _, rpcs) ->
+        (service, rpcs) ->
             rpcs.streams()
                 .put(name(), (metadata, responses) -> handler.open(service, metadata, responses)));
   }
 
   private void requireUnary(boolean isUnary) {
-    if (isUnary != (descriptor.getType() == MethodDescriptor.MethodType.UNARY)) {
+    if (isUnary != isUnary()) {
       throw new IllegalArgumentException("the handler of %s has the wrong kind".formatted(name()));
     }
   }
 
-  private <S> Rpc bind(EncodedHandler<S, Q> handler, S service, Group<?> group) {
+  private <S> Rpc bind(EncodedHandler<S, Q> handler, S service) {
     return (metadata, bytes, reply) -> {
-      if (heedsLeader && metadata.requiresLeader() && group.leadership().leader() == null) {
-        reply.fail(Failure.NO_LEADER);
-        return;
-      }
       var request = decoded(bytes);
       if (request == null) {
         reply.fail(Failure.MALFORMED_REQUEST);
@@ -249,6 +261,30 @@ public final class ApiMethod<Q> {
   /// The full name of the method, such as `etcdserverpb.KV/Put`.
   public String name() {
     return descriptor.getFullMethodName();
+  }
+
+  public boolean isUnary() {
+    return descriptor.getType() == MethodDescriptor.MethodType.UNARY;
+  }
+
+  /// Whether a call with `hasleader` is refused while no leader is known. A stream is ended by its
+  /// service instead.
+  public boolean heedsLeader() {
+    return heedsLeader && isUnary();
+  }
+
+  /// See [#underAnyLoad].
+  public boolean servesUnderAnyLoad() {
+    return servesUnderAnyLoad;
+  }
+
+  /// See [#needingRoom].
+  public long spareBytes(Bytes bytes) {
+    if (spareBytes == null) {
+      return 0;
+    }
+    var request = decoded(bytes);
+    return request == null ? 0 : spareBytes.applyAsLong(request);
   }
 
   public Scope scope() {

@@ -7,6 +7,7 @@ import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A caller whose rights do not depend on the policy.
 record FixedCaller(Authority authority) implements Caller {
@@ -44,6 +45,14 @@ record FixedCaller(Authority authority) implements Caller {
   public boolean takeTurn(long price, Runnable later) {
     return true;
   }
+
+  @Override
+  public boolean beginStep(StreamStep step, Runnable later) {
+    return true;
+  }
+
+  @Override
+  public void endStep(int replyBytes, @Nullable RpcError error) {}
 
   @Override
   public CallAudit audit() {

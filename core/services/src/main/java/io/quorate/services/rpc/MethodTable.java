@@ -1,6 +1,5 @@
 package io.quorate.services.rpc;
 
-import io.quorate.node.Group;
 import java.util.List;
 
 /// The methods that one class serves.
@@ -13,9 +12,7 @@ public record MethodTable<S>(List<Row<S>> rows) {
   /// Registers one method, served by an instance of `S`, in the node's [RpcMethods].
   public interface Binder<S> {
     /// Registers the method, served by `service`, in `rpcs`.
-    ///
-    /// @param group the group whose leader a call may require
-    void bind(S service, Group<?> group, RpcMethods rpcs);
+    void bind(S service, RpcMethods rpcs);
   }
 
   @SafeVarargs

@@ -138,6 +138,14 @@ public interface Rpc {
       return false;
     }
 
+    /// Makes room for a response before it is fetched from elsewhere.
+    ///
+    /// @return false if there is none. The call has then failed or will run again, so it must not
+    ///   be answered
+    default boolean makeRoom(int bytes) {
+      return true;
+    }
+
     void complete(Bytes response);
 
     /// Answers with a response in two parts. A transport may spare itself the copy that joins them.

@@ -3,8 +3,9 @@ package io.quorate.services.traffic;
 import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.FairQueue;
 import io.quorate.node.Node;
+import io.quorate.services.rpc.Verdict;
 import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /// Limits an amount per second. Callers that have to wait take turns. An idle throttle saves up at
 /// most the credit of one second. Work passes whenever there is no debt, so no request is too large
@@ -15,47 +16,15 @@ final class Throttle {
   /// The credit is checked at least this often, because the rate may have been raised.
   private static final long LONGEST_SLEEP_NANOS = 100_000_000;
 
-  /// One call that waits, perhaps at one throttle after another. The wait ends exactly once.
-  static final class Wait {
-    final Charge charge;
-    private @Nullable Runnable admitted;
-    private @Nullable Runnable refused;
-    private @Nullable Throttle at;
-
-    /// Creates the wait of one call.
-    ///
-    /// @param refused runs if the wait takes too long; null if the call waits as long as it takes
-    Wait(Charge charge, Runnable admitted, @Nullable Runnable refused) {
-      this.charge = charge;
-      this.admitted = admitted;
-      this.refused = refused;
-    }
-
-    /// Ends the wait. It drops its references to the request, because a throttle may keep this
-    /// object for a while.
-    void end(boolean isAdmitted) {
-      var then = isAdmitted ? admitted : refused;
-      admitted = null;
-      refused = null;
-
-      if (at != null) {
-        at.live--;
-        at = null;
-      }
-      if (then != null) {
-        then.run();
-      }
-    }
-  }
-
-  private record Waiting(Wait call, long amount, Runnable next) {}
+  /// @param next gives the call's verdict once its amount is deducted
+  private record Waiting(Verdict.Waiter call, Charge charge, long amount, Supplier<Verdict> next) {}
 
   private final Node<?> node;
   private final Runnable refresh;
   private final FairQueue<Waiting> queue = new FairQueue<>();
 
-  /// The number of entries in the queue whose calls are still waiting, and have not been refused.
-  private int live;
+  /// The size of the queue at which the calls that have given up are removed from it.
+  private int sweepSize;
 
   private long perSecond;
   private double credit;
@@ -89,7 +58,7 @@ final class Throttle {
     if (perSecond == 0 || amount == 0) {
       return true;
     }
-    boolean passes = live == 0 && hasCredit();
+    boolean passes = queue.isEmpty() && hasCredit();
     credit -= passes ? (double) amount : 0;
     return passes;
   }
@@ -102,15 +71,12 @@ final class Throttle {
     return perSecond == 0 || credit >= 1;
   }
 
-  /// Queues a call, and runs `next` when its amount has been deducted from the credit, unless the
-  /// call has ended before.
-  void await(Wait call, long amount, Runnable next) {
-    if (queue.size() > 2 * live + 16) {
+  /// Queues a call until its amount has been deducted from the credit.
+  void await(Verdict.Waiter call, Charge charge, long amount, Supplier<Verdict> next) {
+    if (queue.size() > sweepSize) {
       dropEnded();
     }
-    call.at = this;
-    live++;
-    queue.add(call.charge, amount, new Waiting(call, amount, next));
+    queue.add(charge, amount, new Waiting(call, charge, amount, next));
     plan();
   }
 
@@ -119,8 +85,9 @@ final class Throttle {
     while (!queue.isEmpty()) {
       all.add(queue.take().work());
     }
-    all.removeIf(each -> each.call.at == null);
-    all.forEach(each -> queue.add(each.call.charge, each.amount, each));
+    all.removeIf(each -> !each.call.isWaiting());
+    all.forEach(each -> queue.add(each.charge, each.amount, each));
+    sweepSize = 2 * all.size() + 16;
   }
 
   private void plan() {
@@ -133,21 +100,11 @@ final class Throttle {
 
   private void serve() {
     refresh.run();
-
-    while (!queue.isEmpty() && (live == 0 || hasCredit())) {
-      var turn = queue.take();
-      var call = turn.work().call;
-
-      if (call.at == null) {
-        continue;
-      }
-      if (!call.charge.isOpen() || (turn.isLate() && call.refused != null)) {
-        call.end(false);
-      } else {
-        call.at = null;
-        live--;
-        credit -= (double) turn.work().amount;
-        turn.work().next.run();
+    while (!queue.isEmpty() && hasCredit()) {
+      var first = queue.take().work();
+      if (first.call.isWaiting()) {
+        credit -= (double) first.amount;
+        first.call.resume(first.next.get());
       }
     }
     isPlanned = false;

@@ -39,6 +39,7 @@ public final class TopService {
                   Scope.CLUSTER,
                   Effect.INSPECTS_DATA,
                   _ -> Demand.ofUser(User::isAdministrator).repeated())
+              .underAnyLoad()
               .unary(TopService::top));
 
   /// Asks a node for a sample of its load. The request is the name of a group, or empty for all

@@ -12,8 +12,6 @@ import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.traffic.RateLimit;
-import io.quorate.store.cluster.directory.Rates;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.TreeCommand;
@@ -71,7 +69,6 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final Inbox inbox;
   private final Outbox outbox;
   private final Watches watches;
-  private final StepTimer timer;
   private final RequestAudit audit;
 
   /// The result of a login (by SASL or certificate) that waits until the requests in the inbox are
@@ -140,7 +137,6 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     this.inbox = new Inbox(caller.charge());
     this.outbox = new Outbox(responses, caller.charge(), served.node()::now);
     this.watches = new Watches(tree.watches(), this, caller.charge());
-    this.timer = new StepTimer(tree, metadata, identities);
     this.audit = new RequestAudit(caller.audit(), identities);
     askForMore();
   }
@@ -237,17 +233,16 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
       return;
     }
     try {
-      var limit = tree.rateLimit();
       boolean mayMix = caller.charge().hasRoom(TreeCommand.Writes.READ_BYTES);
-      var packets =
-          inbox.takeStep(limit == null ? Rates.NONE : limit.rates(), mayMix ? readsBetween : 0);
-      if (limit != null && !isWithin(limit, packets)) {
+      var packets = inbox.takeStep(tree.rates(), mayMix ? readsBetween : 0);
+      if (!(packets.getFirst().operation() instanceof Operation.Other)
+          && !caller.beginStep(
+              new TreeStep(packets, inbox.repeated(), identities), this::endStep)) {
         inbox.putBack(packets);
         isThrottled = true;
         keepAlive();
         return;
       }
-      tree.services().load().onCalls(served.node().now(), packets.size());
       switch (packets.getFirst().operation()) {
         case Operation.Write _ when served.node().now() < writesWaitUntil -> {
           inbox.putBack(packets);
@@ -260,20 +255,6 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     } catch (MalformedException e) {
       close(Closing.MALFORMED);
     }
-  }
-
-  /// Counts the reads and writes of a step against the tree's rate limit, each of them only once,
-  /// and returns whether the step may run now.
-  private boolean isWithin(RateLimit limit, List<Packet> packets) {
-    var first = packets.getFirst().operation();
-    var unpaid = packets.subList(inbox.repeated(), packets.size());
-    long bytes =
-        unpaid.stream()
-            .filter(packet -> packet.operation() instanceof Operation.Write)
-            .mapToLong(packet -> packet.frame().length())
-            .sum();
-    return first instanceof Operation.Other
-        || limit.admits(caller.charge(), unpaid.size(), bytes, this::endStep, null);
   }
 
   /// Keeps the session alive while requests wait for a rate limit. A client that sends requests
@@ -422,7 +403,6 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   // The methods below execute one step of requests: writes, reads, or one other request.
 
   private void write(List<Packet> packets) {
-    timer.start(packets, Phase.OTHER);
     long cost = 0;
     int longestPath = 0;
     for (var packet : packets) {
@@ -474,14 +454,14 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
             : Math.min(MAX_READS_BETWEEN, readsBetween + 1);
     caller.charge().add(-writtenBytes);
     writtenBytes = 0;
-    timer.stop(done.body().length(), null);
+    caller.endStep(done.body().length(), null);
     lastZxid = done.revision();
     outbox.add(done.body());
     endStep();
   }
 
   private void read(List<Packet> packets) {
-    timer.start(packets, Phase.READING);
+    caller.timer().enter(Phase.READING);
     var store = served.store();
     int budget = outbox.budgetBytes();
     long maxReplyBytes = store.reads().responseBytes() / REPLY_PART;
@@ -503,10 +483,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
                 close(Closing.READ_REFUSED);
                 return;
               }
-              timer.stop(result.frames().length(), null);
-              if (!outbox.admits(result.frames())) {
+              caller.endStep(result.frames().length(), null);
+              if (!outbox.admits(result.frames(), this::endStep)) {
                 inbox.putBack(packets);
-                caller.charge().awaitRoom(result.frames().length(), this::endStep);
                 watches.resume();
               } else {
                 result.large().forEach(each -> tree.largeZnodes().add(each, maxReplyBytes));
@@ -622,7 +601,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   @Override
   public void close(RpcError why) {
     if (!isClosed) {
-      timer.stop(0, why);
+      caller.endStep(0, why);
       onCancel();
       responses.fail(why);
     }
@@ -644,7 +623,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
       return;
     }
     isClosed = true;
-    timer.stop(0, RpcError.CANCELLED);
+    caller.endStep(0, RpcError.CANCELLED);
     inbox.clear();
     outbox.clear();
     watches.clear();

@@ -65,8 +65,11 @@ final class Outbox {
 
   /// Whether the replies to consecutive requests may be queued for the client. They may if they are
   /// small, or if the caller's memory account has room for them.
-  boolean admits(Bytes replies) {
-    return replies.length() <= Prices.SMALL_RESPONSE_BYTES || charge.hasRoom(replies.length());
+  ///
+  /// @param later runs when the account has room, unless this method returns true
+  boolean admits(Bytes replies, Runnable later) {
+    return replies.length() <= Prices.SMALL_RESPONSE_BYTES
+        || charge.hasRoomOrAwaits(replies.length(), later);
   }
 
   /// Whether the client has read nothing for longer than `nanos`, although frames are waiting for

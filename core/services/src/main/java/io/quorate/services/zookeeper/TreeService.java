@@ -15,11 +15,9 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.services.rpc.SlowCalls;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.traffic.RateLimit;
 import io.quorate.services.traffic.RateLimits;
-import io.quorate.services.traffic.Traffic;
+import io.quorate.store.cluster.directory.Rates;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.storage.mvcc.KeyRange;
@@ -73,9 +71,7 @@ public final class TreeService {
   }
 
   private final ServedGroup services;
-  private final SlowCalls slowCalls;
   private final RateLimits rates;
-  private final Traffic traffic;
   private final Settings settings;
   private final WatchTable watches;
   private final ZnodeCounter znodes;
@@ -88,16 +84,9 @@ public final class TreeService {
   /// The connections that have got watch events in this turn of the node loop.
   private final Set<Connection> notified = new LinkedHashSet<>();
 
-  private TreeService(
-      ServedGroup services,
-      SlowCalls slowCalls,
-      RateLimits rates,
-      Traffic traffic,
-      Settings settings) {
-    this.traffic = traffic;
+  private TreeService(ServedGroup services, RateLimits rates, Settings settings) {
     this.rates = rates;
     this.services = services;
-    this.slowCalls = slowCalls;
     this.settings = settings;
     this.watches = new WatchTable(services.treeCounts());
     this.znodes = new ZnodeCounter(services.store(), services.treeCounts());
@@ -106,13 +95,8 @@ public final class TreeService {
 
   /// Offers the streaming method for ZooKeeper's connections in a group, and starts the tasks that
   /// the group needs once it is a tree.
-  public static void addTo(
-      ServedGroup services,
-      SlowCalls slowCalls,
-      RateLimits rates,
-      Traffic traffic,
-      Settings settings) {
-    var service = new TreeService(services, slowCalls, rates, traffic, settings);
+  public static void addTo(ServedGroup services, RateLimits rates, Settings settings) {
+    var service = new TreeService(services, rates, settings);
     services.offer(METHODS, service);
     services.store().observe(TreeChange.Observer.class, service::onChange);
     services.group().onProgress(service::onProgress);
@@ -159,17 +143,8 @@ public final class TreeService {
     return services;
   }
 
-  SlowCalls slowCalls() {
-    return slowCalls;
-  }
-
-  /// The rate limit of the tree; null if it has none.
-  @Nullable RateLimit rateLimit() {
+  Rates rates() {
     return rates.of(services.name());
-  }
-
-  Traffic traffic() {
-    return traffic;
   }
 
   Settings settings() {

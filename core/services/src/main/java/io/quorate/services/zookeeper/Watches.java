@@ -52,7 +52,7 @@ final class Watches {
     }
     var kinds = byPath.get(path);
     if (kinds == null) {
-      if (!charge.isAdmitted(PATH_OVERHEAD + path.length())) {
+      if (!charge.hasRoom(PATH_OVERHEAD + path.length())) {
         client.close(Closing.TOO_MANY_WATCHES);
         return;
       }

@@ -3,7 +3,6 @@ package io.quorate.services.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.services.ClientApi;
-import io.quorate.services.traffic.RateLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,7 @@ class RateSettingsTest {
             "v3lockpb.Lock/Lock");
 
     assertThat(methods)
-        .filteredOn(name -> RateLimits.applyTo(ClientApi.named(name)))
+        .filteredOn(name -> ClientApi.named(name).effect().isRated())
         .containsExactly(
             "etcdserverpb.KV/RangeStream", "etcdserverpb.Lease/LeaseGrant", "v3lockpb.Lock/Lock");
   }

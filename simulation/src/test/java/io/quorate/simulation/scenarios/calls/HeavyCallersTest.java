@@ -8,18 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Empty;
 import com.sun.management.ThreadMXBean;
+import io.grpc.Status;
+import io.quorate.api.AuthRoleRevokePermissionRequest;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.LeaseRevokeRequest;
+import io.quorate.api.RangeRequest;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.WatchRequest;
+import io.quorate.api.auth.Permission;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CommitRequest;
+import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.InspectStatusRequest;
 import io.quorate.api.quorate.InspectStatusResponse;
 import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Client;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.checks.Checker;
@@ -36,6 +43,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -174,7 +182,7 @@ class HeavyCallersTest extends AuthFixture {
             .toList();
     var large = put("user/large").setValue(copyFromUtf8("x".repeat(100_000)));
     user.does("etcdserverpb.KV/Put", large);
-    assertThat(calls.stream().map(this::outcome).filter(TOO_MANY_REQUESTS::equals)).hasSize(23);
+    assertThat(calls.stream().map(this::outcome).filter(TOO_MANY_REQUESTS::equals)).hasSize(16);
     assertThat(anonymous.tries(AUTH + "Authenticate", login)).isEqualTo(error(Failure.AUTH_FAILED));
   }
 
@@ -192,13 +200,101 @@ class HeavyCallersTest extends AuthFixture {
     request.getCreateRequestBuilder().setKey(copyFromUtf8("user/" + "x".repeat(500_000)));
     var ofOther = WatchRequest.newBuilder();
     ofOther.getCreateRequestBuilder().setKey(copyFromUtf8("other/" + "x".repeat(500_000)));
-    var reasons =
-        IntStream.range(0, 170)
-            .mapToObj(_ -> user.open(WATCH, request))
-            .flatMap(stream -> stream.cancelReasons().stream());
-    assertThat(reasons).isNotEmpty().allMatch(reason -> reason.contains("too many requests"));
-    assertThat(scenario.accounts(world.host(0)).bytes()).isBetween(70L << 20, 72L << 20);
+    var streams = IntStream.range(0, 170).mapToObj(_ -> user.open(WATCH, request)).toList();
+    world.run(11 * SECOND);
+    assertThat(streams.stream().flatMap(stream -> stream.cancelReasons().stream()))
+        .isNotEmpty()
+        .allMatch(reason -> reason.contains(Failure.TOO_MANY_WATCHES.text()));
+    assertThat(scenario.accounts(world.host(0)).bytes()).isBetween(61L << 20, 63L << 20);
     assertThat(other.open(WATCH, ofOther).cancelReasons()).isEmpty();
+  }
+
+  /// Makes a user's own account hold all memory that it may have.
+  private Charge fillAccountOf(String name) {
+    var charge = scenario.accounts(world.host(0)).openAlone("", () -> {}, 0);
+    charge.chargeTo(DEFAULT, name);
+    world.host(0).onLoop(() -> charge.add(66 << 20));
+    return charge;
+  }
+
+  @Test
+  void watchWaitsForRoom() {
+    var load = fillAccountOf("user");
+    var watch = user.watch("user/", "user0");
+    assertThat(watch.responses).isEmpty();
+
+    world.host(0).onLoop(load::release);
+    world.run(SECOND / 4);
+    user.puts("user/key");
+    world.run(SECOND / 4);
+
+    assertThat(watch.eventKeys()).containsExactly("user/key");
+  }
+
+  @Test
+  void watchThatWaitsForItsRateGetsNothingOnceItsRightIsGone() {
+    assertThat(configure(OTHER, GroupSettings.newBuilder().setMaxCalls(1))).isEqualTo(ALLOWED);
+    grant("user", OTHER, Permission.Type.READ, "secret/", "secret0");
+    var watches =
+        Stream.generate(() -> user.in(OTHER).watch("secret/", "secret0")).limit(8).toList();
+    assertThat(watches.getLast().responses).as("it still waits").isEmpty();
+
+    var revoke = AuthRoleRevokePermissionRequest.newBuilder().setRole("user");
+    revoke.setKey(copyFromUtf8("secret/")).setRangeEnd(copyFromUtf8("secret0"));
+    root.in(OTHER).does(AUTH + "RoleRevokePermission", revoke);
+    world.run(10 * SECOND);
+    assertThat(root.in(OTHER).puts("secret/key")).isEqualTo(ALLOWED);
+    world.run(SECOND);
+
+    assertThat(watches).allMatch(watch -> watch.eventKeys().isEmpty());
+    assertThat(watches.getLast().cancelReasons()).singleElement().asString().contains("denied");
+  }
+
+  @Test
+  void sortedRangeStreamWaitsForItsClient() {
+    user.puts("user/key");
+    var sorted = range("user/", "user0").setSortTarget(RangeRequest.SortTarget.VALUE);
+    var stream = new OpenStream();
+    var call =
+        new ServedCall(
+            "etcdserverpb.KV/RangeStream",
+            user.metadata,
+            stream.responses::add,
+            status -> stream.end = status);
+    var host = world.host(0);
+    call.stopReading();
+    host.onLoop(
+        () -> call.onRequest(scenario.services(host), Bytes.of(sorted.build().toByteArray())));
+    world.run(SECOND);
+    assertThat(stream.end).isNull();
+
+    host.onLoop(call::readAgain);
+    world.run(SECOND);
+
+    assertThat(stream.end).extracting(Status::getCode).isEqualTo(Status.Code.OK);
+    assertThat(stream.responses).hasSize(1);
+  }
+
+  @Test
+  void pageWaitsForRoomButAProbeNeedsNone() {
+    var load = fillAccountOf("user");
+    var done = new ArrayList<String>();
+    var host = world.host(0);
+    var entry = scenario.entry(host);
+    host.onLoop(() -> {
+      for (long bytes : List.of(1L << 20, 0L)) {
+        var charge = scenario.accounts(host).openAlone("", () -> {}, bytes);
+        charge.chargeTo(DEFAULT, "user");
+        entry.admit(charge, bytes, () -> done.add(bytes + " bytes"), why -> done.add(why.text()));
+      }
+    });
+    world.run(SECOND);
+    assertThat(done).containsExactly("0 bytes");
+
+    host.onLoop(load::release);
+    world.run(SECOND);
+
+    assertThat(done).containsExactly("0 bytes", "1048576 bytes");
   }
 
   @Test

@@ -10,7 +10,6 @@ import io.quorate.api.CompactionRequest;
 import io.quorate.api.CompactionResponse;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
-import io.quorate.api.errors.Failure;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.trials.StalledReader;
 import io.quorate.simulation.world.SimulatedStores;
@@ -99,7 +98,7 @@ class StalledReaderTest {
   }
 
   @Test
-  void forwardedListsBeyondTheAccountAreRefused() {
+  void forwardedListsBeyondTheAccountWaitForRoom() {
     scenario.fill(forwarding, "a", 40);
     scenario
         .with(GROUP_A)
@@ -109,7 +108,14 @@ class StalledReaderTest {
     var lists =
         IntStream.range(0, 24).mapToObj(_ -> scenario.calls.readAll(forwarding, "a")).toList();
 
-    assertThat(lists).map(scenario::errorOf).containsOnly("", Failure.TOO_MUCH_UNREAD.text());
+    var sites = scenario.cluster.sites(Site.Use.MEMBER);
+    for (int i = 0; i < 100; i++) {
+      scenario.world.run(SECOND / 50);
+      assertThat(sites)
+          .allMatch(site ->
+              scenario.cluster.machines.accounts(site.host).bytes() < SimulatedStores.CLIENT_BYTES);
+    }
+    assertThat(lists).map(scenario::errorOf).containsOnly("");
     scenario.world.run(SECOND);
     assertThat(scenario.cluster.sites(Site.Use.MEMBER)).allMatch(site -> unreadAt(site) == 0);
   }

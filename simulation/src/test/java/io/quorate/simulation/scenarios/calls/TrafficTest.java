@@ -98,6 +98,19 @@ class TrafficTest {
   }
 
   @Test
+  void forwardedLoadWaitsForRoom() {
+    var accounts = scenario.cluster.machines.accounts(forwarding.host);
+    scenario.world.network().narrow(forwarding.host.id(), serving.host.id(), 10_000_000);
+
+    var outcomes = send(30, forwarding, PLAIN, FLOODER, "etcdserverpb.KV/Put", put("k", 100_000));
+    scenario.world.run(MILLISECOND);
+    assertThat(accounts.waitingCalls()).isPositive();
+    scenario.world.run(5 * SECOND);
+
+    assertThat(outcomes).hasSize(30).containsOnly("ok");
+  }
+
+  @Test
   void forwardedCallWaitsOnlyForHalfOfItsTime() {
     limit(PLAIN, calls(1));
     get(20, serving, PLAIN, FLOODER);

@@ -446,8 +446,8 @@ class TreeTest {
     }
 
     assertThat(greedy.whyClosed).contains("watches take up too much memory");
-    assertThat(500_000L * watches)
-        .isBetween(SimulatedStores.CLIENT_BYTES / 2, SimulatedStores.CLIENT_BYTES * 3 / 4);
+    long workingBytes = SimulatedStores.CLIENT_BYTES / 8 * 7;
+    assertThat(500_000L * watches).isBetween(workingBytes / 2, workingBytes * 3 / 4);
     assertThat(modest.call(new TreeRequest.AddWatch(name, false))).isZero();
   }
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// One connection sends many calls at once, while another group has taken the common memory.
 class BusyConnectionTest {
   private static final String OK = "ok";
+  private static final long COMMON_BYTES = SimulatedStores.CLIENT_BYTES / 8 * 7 / 4 * 3;
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
   private static final RangeRequest GET = RangeRequest.newBuilder().setKey(KEY).build();
   private static final PutRequest PUT =
@@ -46,6 +47,8 @@ class BusyConnectionTest {
   private final List<Charge> unread = new ArrayList<>();
   private final List<Boolean> pauses = new ArrayList<>();
   private Client connection;
+  private boolean isClosed;
+  private long timeoutNanos = Charge.NEVER;
 
   BusyConnectionTest() {
     var groups = new LinkedHashMap<String, String>();
@@ -64,7 +67,7 @@ class BusyConnectionTest {
       read();
       var flood = accounts.connect("flood", () -> {}).open(0);
       flood.chargeTo("flood", "");
-      flood.add(SimulatedStores.CLIENT_BYTES / 4 * 3 - accounts.bytes());
+      flood.add(COMMON_BYTES - accounts.bytes());
     });
     answers.clear();
   }
@@ -72,6 +75,10 @@ class BusyConnectionTest {
   /// Counts memory as the gRPC transport does. A response stays unread until [#read].
   private final class Call implements Rpc.Reply, StreamRpc.Responses {
     private final Charge charge = connection.open(Prices.CALL_BYTES);
+
+    Call() {
+      charge.setTimeout(timeoutNanos);
+    }
 
     @Override
     public Charge charge() {
@@ -103,7 +110,7 @@ class BusyConnectionTest {
 
     @Override
     public boolean isCancelled() {
-      return false;
+      return isClosed;
     }
 
     @Override
@@ -158,19 +165,19 @@ class BusyConnectionTest {
       assertThat(accounts.bytes()).isLessThan(SimulatedStores.CLIENT_BYTES / 8 * 7);
     }
     assertThat(answers).hasSize(61).containsOnly(OK);
-    assertThat(accounts.bytes()).isEqualTo(SimulatedStores.CLIENT_BYTES / 4 * 3);
+    assertThat(accounts.bytes()).isEqualTo(COMMON_BYTES);
   }
 
   @Test
-  void readsFailAfterFiveSecondsIfTheClientTakesNoResponse() {
+  void readsFailAfterTenSecondsIfTheClientTakesNoResponse() {
     burst(60, "KV/Range", GET);
-    scenario.world.run(4 * SECOND);
+    scenario.world.run(9 * SECOND);
     assertThat(answers).containsOnly(OK);
 
-    scenario.world.run(2 * SECOND);
+    scenario.world.run(3 * SECOND);
     assertThat(answers).hasSize(60).containsOnly(OK, Failure.TOO_MUCH_UNREAD.text());
     run(this::read);
-    assertThat(accounts.bytes()).isEqualTo(SimulatedStores.CLIENT_BYTES / 4 * 3);
+    assertThat(accounts.bytes()).isEqualTo(COMMON_BYTES);
   }
 
   @Test
@@ -202,8 +209,38 @@ class BusyConnectionTest {
     run(() -> connection.add(SimulatedStores.CLIENT_BYTES / 8));
     burst(2_000, method, GET);
 
-    assertThat(answers).hasSize(2_000).containsOnly(Failure.TOO_MANY_REQUESTS.text());
+    assertThat(answers)
+        .hasSize(2_000 - accounts.waitingCalls())
+        .hasSizeGreaterThan(1_500)
+        .containsOnly(Failure.TOO_MANY_REQUESTS.text());
     assertThat(pauses).containsExactly(true, false);
+  }
+
+  /// A pause would also stop the requests that have room, and the renewals of the connection.
+  @Test
+  void callsThatWaitForRoomDoNotPauseTheirConnection() {
+    run(() -> connection.add(SimulatedStores.CLIENT_BYTES / 8));
+    burst(100, "KV/Range", RangeRequest.newBuilder().setKey(KEY).setKeysOnly(true).build());
+    assertThat(accounts.waitingCalls()).isEqualTo(100);
+    assertThat(pauses).isEmpty();
+
+    run(() -> connection.add(-SimulatedStores.CLIENT_BYTES / 8));
+
+    assertThat(answers).hasSize(100).containsOnly(OK);
+  }
+
+  @Test
+  void callThatWaitsForRoomGivesUpWhenItCanNoLongerFinish() {
+    run(() -> connection.add(SimulatedStores.CLIENT_BYTES / 8));
+    timeoutNanos = 4 * SECOND;
+    burst(1, "KV/Put", PUT);
+    scenario.world.run(SECOND + SECOND / 2);
+    assertThat(answers).isEmpty();
+
+    scenario.world.run(SECOND / 2);
+
+    assertThat(answers).containsExactly(Failure.TOO_MANY_REQUESTS.text());
+    assertThat(accounts.waitingCalls()).isZero();
   }
 
   @Test
@@ -212,6 +249,7 @@ class BusyConnectionTest {
       connection.add(SimulatedStores.CLIENT_BYTES / 8);
       Collections.nCopies(2_000, GET).forEach(each -> call("KV/Range", each));
       connection.onClosed();
+      isClosed = true;
     });
 
     assertThat(accounts.root().children()).hasSize(1);

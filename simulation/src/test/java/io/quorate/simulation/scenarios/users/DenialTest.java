@@ -17,6 +17,7 @@ import io.quorate.api.PutResponse;
 import io.quorate.api.auth.Permission;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Client;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.ClientApi;
 import io.quorate.services.etcd.EtcdServices;
@@ -49,7 +50,12 @@ class DenialTest extends AuthFixture {
 
   /// The methods that need some permission in the group, but none for a particular key.
   private static final Set<String> FOR_USERS_OF_THE_GROUP =
-      Set.of("Cluster/MemberList", "Maintenance/Status", "Inspect/Status", "Lease/LeaseTimeToLive");
+      Set.of(
+          "Transactions/ReadVersion",
+          "Cluster/MemberList",
+          "Maintenance/Status",
+          "Inspect/Status",
+          "Lease/LeaseTimeToLive");
 
   /// The methods that the user who owns the keys, the lease and the session of the request may
   /// call.

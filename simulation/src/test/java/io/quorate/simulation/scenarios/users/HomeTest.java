@@ -31,6 +31,7 @@ import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Client;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.scenarios.fixtures.AuthFixture;
@@ -312,7 +313,7 @@ class HomeTest extends AuthFixture {
     for (int i = 0; i < 25_000; i++) {
       world.host(0).onLoop(() -> call.onRequest(scenario.services(world.host(0)), encoded));
     }
-    world.run(SECOND);
+    world.run(12 * SECOND);
 
     assertThat(ann.watch("a", "z").cancelReasons())
         .singleElement()

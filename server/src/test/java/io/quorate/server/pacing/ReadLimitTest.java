@@ -1,16 +1,16 @@
-package io.quorate.server.rpc;
+package io.quorate.server.pacing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.RecvByteBufAllocator;
 import org.junit.jupiter.api.Test;
 
-class InputTurnsTest {
+class ReadLimitTest {
   private long cpuNanos;
   private int clockReads;
 
   private final RecvByteBufAllocator.ExtendedHandle connection =
-      new InputTurns(
+      new ReadLimit(
               () -> {
                 clockReads++;
                 return cpuNanos;
@@ -28,25 +28,25 @@ class InputTurnsTest {
 
   @Test
   void expensiveInputIsReadInShortTurns() {
-    assertThat(connection.guess()).isEqualTo(InputTurns.FIRST_BYTES);
+    assertThat(connection.guess()).isEqualTo(ReadLimit.FIRST_BYTES);
     read(1 << 20, 2_000);
-    assertThat(read(1 << 20, 2_000)).isEqualTo(InputTurns.TURN_NANOS);
+    assertThat(read(1 << 20, 2_000)).isEqualTo(ReadLimit.TURN_NANOS);
 
     read(1 << 20, 1_000_000);
-    assertThat(connection.guess()).isEqualTo(InputTurns.MIN_BYTES);
+    assertThat(connection.guess()).isEqualTo(ReadLimit.MIN_BYTES);
   }
 
   @Test
   void cheapInputGetsFullBuffersAgain() {
     read(1 << 20, 1_000_000);
     read(1 << 20, 10);
-    assertThat(connection.guess()).isEqualTo(InputTurns.MAX_BYTES);
+    assertThat(connection.guess()).isEqualTo(ReadLimit.MAX_BYTES);
   }
 
   @Test
   void singleCallsAreNotTimed() {
     read(3_200, 1_000_000);
     assertThat(clockReads).isZero();
-    assertThat(connection.guess()).isEqualTo(InputTurns.FIRST_BYTES);
+    assertThat(connection.guess()).isEqualTo(ReadLimit.FIRST_BYTES);
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.services.rpc;
+package io.quorate.services.calls;
 
 import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.FairQueue;
@@ -10,7 +10,7 @@ import java.util.Map;
 /// Lets callers take turns on the node's loop. Each turn of the loop does only a limited *slice* of
 /// their work, so consensus and timers never wait long. Work runs at once if no other work waits
 /// and the slice is not used up.
-public final class Gate {
+final class Gate {
   /// The amount of callers' work that one turn of the node loop may do, in the units of [Prices].
   private static final long SHARED_SLICE = 1_000;
 
@@ -21,15 +21,7 @@ public final class Gate {
 
   private static final long SHARED_FOR_NANOS = 1_000_000_000;
 
-  /// A piece of work that has waited at the gate for its turn.
-  public interface Work {
-    /// Runs the work, now that its turn has come.
-    ///
-    /// @param isLate whether the work has waited for half of the time that its call had left
-    void run(boolean isLate);
-  }
-
-  private record Waiting(Charge charge, Work work) {}
+  private record Waiting(Charge charge, Runnable work) {}
 
   private final Node<?> node;
   private final FairQueue<Waiting> queue = new FairQueue<>();
@@ -49,12 +41,12 @@ public final class Gate {
   private long spent;
   private boolean isPlanned;
 
-  public Gate(Node<?> node) {
+  Gate(Node<?> node) {
     this.node = node;
   }
 
   /// Notes the group and user of a call, to find out whether several callers share the node.
-  public void onCall(String group, String user) {
+  void onCall(String group, String user) {
     if (!group.equals(lastGroup) || !user.equals(lastUser)) {
       sharedUntil = node.now() + SHARED_FOR_NANOS;
       if (!group.equals(lastGroup)) {
@@ -69,7 +61,7 @@ public final class Gate {
   /// turn of the loop.
   ///
   /// @return false if the work has to [#await] its turn
-  public boolean passes(long price) {
+  boolean passes(long price) {
     boolean passes = queue.isEmpty() && renewals.isEmpty() && left() > 0;
     spent += passes ? price : 0;
     return passes;
@@ -77,17 +69,17 @@ public final class Gate {
 
   /// Queues work to run in a later turn of the loop. The memory of its call stays charged to the
   /// caller's account until then.
-  public void await(Charge charge, long price, boolean isRenewal, Work work) {
+  void await(Charge charge, long price, boolean isRenewal, Runnable work) {
     charge.retain().setWaiting(true);
     (isRenewal ? renewals : queue).add(charge, price, new Waiting(charge, work));
     plan();
   }
 
-  /// Counts a call that has not waited for a turn, because it was refused or has only opened a
-  /// stream. Decoding such a call costs the loop nearly as much as serving it. If the loop has used
-  /// up its slice of work for this turn, the cost becomes a *debt* of the call's connection, which
-  /// then waits for its turn. So a connection that floods the node is paused.
-  public void bill(Charge call) {
+  /// Counts a call that has not waited for a turn, because it was refused. Decoding such a call
+  /// costs the loop nearly as much as serving it. If the loop has used up its slice of work for
+  /// this turn, the cost becomes a *debt* of the call's connection, which then waits for its turn.
+  /// So a connection that floods the node is paused.
+  void bill(Charge call) {
     var connection = call.ofConnection();
 
     if (connection.isOpen() && !passes(Prices.DECODING)) {
@@ -102,8 +94,8 @@ public final class Gate {
   /// without having waited for a turn. All debts of a connection share one place in the queue, so
   /// that further debts take no memory.
   private void awaitDebt(Charge connection) {
-    Work pay =
-        _ -> {
+    Runnable pay =
+        () -> {
           boolean isOpen = connection.ofConnection().isOpen();
           if (debts.compute(connection, (_, n) -> isOpen && n > 1 ? n - 1 : null) != null) {
             awaitDebt(connection);
@@ -137,7 +129,7 @@ public final class Gate {
       var waiting = next.work();
       spent += next.price();
       waiting.charge.setWaiting(false);
-      waiting.work.run(next.isLate());
+      waiting.work.run();
       waiting.charge.release();
     }
     if (!queue.isEmpty() || !renewals.isEmpty()) {

@@ -1,4 +1,4 @@
-package io.quorate.services.auth;
+package io.quorate.services.calls;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -12,13 +12,12 @@ import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.Effect;
-import io.quorate.services.rpc.InterceptedReply;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.services.rpc.RpcMethods;
-import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Verdict;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.GroupKind;
 import java.util.BitSet;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,31 +56,41 @@ public final class TreeGuard {
   private final GroupRegistry groups;
   private final Forwarder forwarder;
   private final Settings settings;
-  private final int maxTxnOps;
 
   /// The groups on other nodes that can never become ZooKeeper trees. Their transactions need no
   /// further probe for restricting ACLs.
   private final BitSet plain = new BitSet();
 
-  public TreeGuard(GroupRegistry groups, Forwarder forwarder, Settings settings, int maxTxnOps) {
+  TreeGuard(GroupRegistry groups, Forwarder forwarder, Settings settings) {
     this.groups = groups;
     this.forwarder = forwarder;
     this.settings = settings;
-    this.maxTxnOps = maxTxnOps;
   }
 
-  /// Wraps the methods that could bypass the ACLs of a tree, so that they refuse untrusted callers.
-  ///
-  /// @param own the methods as this node serves them itself
-  public RpcMethods protect(RpcMethods own, Function<String, ApiMethod<?>> declared) {
-    return own.map(
-        declared,
-        (method, rpc) -> guards(method) ? unary(method, rpc) : rpc,
-        (method, rpc) -> guards(method) ? stream(method, rpc) : rpc);
+  Verdict check(Call call) {
+    return hasUsers() || isExempt(call)
+        ? Verdict.PASS
+        : Verdict.await(CallTimer.Phase.OTHER, waiter -> ask(call, waiter::pass, waiter::refuse));
   }
 
-  private boolean guards(ApiMethod<?> method) {
-    return settings.isOn && method.effect().bypassesAcls();
+  /// Whether a unary call is checked again before its answer is sent. A read is, because the tree
+  /// may have got its first ACL while the read waited.
+  boolean guardsAnswer(Call call) {
+    return !hasUsers()
+        && !isExempt(call)
+        && (isOfOneGroup(call.method()) || !call.demand().equals(Demand.ROOT));
+  }
+
+  /// Whether the responses of a stream are checked. The stream may still be open when the first ACL
+  /// is set, or when authentication is turned off.
+  boolean guardsResponses(Call call) {
+    return !isExempt(call);
+  }
+
+  /// A backup needs only one check, because it has taken all its snapshots before its first
+  /// response.
+  boolean guardsEachResponse(Call call) {
+    return isOfOneGroup(call.method());
   }
 
   private static boolean isOfOneGroup(ApiMethod<?> method) {
@@ -91,8 +99,10 @@ public final class TreeGuard {
 
   /// Whether a call is exempt from the guard for as long as it lasts, because its caller is trusted
   /// or its group cannot be a tree. Most calls are exempt.
-  private boolean isExempt(ApiMethod<?> method, Rpc.Metadata metadata) {
-    if (metadata.credentials().isTrusted()) {
+  private boolean isExempt(Call call) {
+    var method = call.method();
+    var metadata = call.metadata();
+    if (!settings.isOn || !method.effect().bypassesAcls() || metadata.credentials().isTrusted()) {
       return true;
     } else if (!isOfOneGroup(method)) {
       return false;
@@ -105,46 +115,11 @@ public final class TreeGuard {
     return groups.ofDefault().store().policy().isEnabled();
   }
 
-  /// Guards a unary method. A read is checked again before its answer is sent, because the tree may
-  /// have got its first ACL while the read waited.
-  private Rpc unary(ApiMethod<?> method, Rpc rpc) {
-    return (metadata, request, reply) -> {
-      if (hasUsers() || isExempt(method, metadata)) {
-        rpc.call(metadata, request, reply);
-        return;
-      }
-      Consumer<Runnable> ifAllowed = then -> check(method, metadata, request, then, reply::fail);
-      boolean isRead =
-          isOfOneGroup(method) || !method.demand(metadata, request, maxTxnOps).equals(Demand.ROOT);
-      var checked =
-          new InterceptedReply(reply, response -> ifAllowed.accept(() -> reply.complete(response)));
-      ifAllowed.accept(() -> rpc.call(metadata, request, isRead ? checked : reply));
-    };
-  }
-
-  /// Guards a streaming method. A stream is checked repeatedly, because it may still be open when
-  /// the first ACL is set or authentication is turned off. A backup needs only one check, because
-  /// it has taken all its snapshots before its first response.
-  private StreamRpc stream(ApiMethod<?> method, StreamRpc rpc) {
-    return (metadata, responses) -> {
-      if (isExempt(method, metadata)) {
-        return rpc.open(metadata, responses);
-      }
-      return new GuardedStream(
-              responses,
-              groups.ofDefault().node(),
-              isOfOneGroup(method),
-              (allowed, refused) -> check(method, metadata, Bytes.EMPTY, allowed, refused))
-          .open(rpc, metadata);
-    };
-  }
-
-  private void check(
-      ApiMethod<?> method,
-      Rpc.Metadata metadata,
-      Bytes request,
-      Runnable allowed,
-      Consumer<RpcError> refused) {
+  /// Runs `allowed` or `refused`, at once unless a tree has to be scanned or another node asked.
+  void ask(Call call, Runnable allowed, Consumer<RpcError> refused) {
+    var method = call.method();
+    var metadata = call.metadata().by(call);
+    var request = method.isUnary() ? call.request() : Bytes.EMPTY;
     var concerned = hasUsers() ? List.<Integer>of() : concerned(method, metadata, request);
     var check = new Check(concerned.size() + 1, allowed, refused);
     // A call that concerns only one group reaches this guard only if this node's replica serves it.

@@ -1,4 +1,4 @@
-package io.quorate.services.auth;
+package io.quorate.services.calls;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;

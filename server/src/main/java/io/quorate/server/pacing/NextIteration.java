@@ -1,4 +1,4 @@
-package io.quorate.server.rpc;
+package io.quorate.server.pacing;
 
 import io.netty.channel.SingleThreadEventLoop;
 

@@ -1,4 +1,4 @@
-package io.quorate.server;
+package io.quorate.server.pacing;
 
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -11,12 +11,12 @@ import java.util.concurrent.Executor;
 /// After it has read its sockets, it runs all tasks that wait. With only a time limit for tasks,
 /// many busy connections would submit tasks faster than they run. The node's heartbeats would then
 /// be late by seconds.
-final class BalancedLoop extends SingleThreadIoEventLoop {
+public final class BalancedLoop extends SingleThreadIoEventLoop {
   /// The time limit for running the tasks that other tasks submit. Netty's default is a second, so
   /// one client with many buffered requests would keep all other clients waiting that long.
   private static final long TASK_MILLIS = 2;
 
-  BalancedLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
+  public BalancedLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
     super(
         parent,
         executor,

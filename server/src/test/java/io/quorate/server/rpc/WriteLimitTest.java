@@ -19,6 +19,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.accounts.AccountTree;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
+import io.quorate.server.pacing.WriteLimit;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import java.net.InetAddress;
@@ -32,7 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class OutputTurnsTest {
+class WriteLimitTest {
   private final TestLoops loops = TestLoops.withClientLoops(0);
   private final SingleThreadEventLoop node = (SingleThreadEventLoop) loops.node().next();
 
@@ -52,7 +53,7 @@ class OutputTurnsTest {
   /// iterations of the loop.
   @Test
   void connectionSendsMoreInTheLongIterationsOfAnOverloadedLoop() throws Exception {
-    assertThat(keysOfAnswers(listOf(7 * OutputTurns.TURN_BYTES), 5, 100)).containsExactly(1, 0);
+    assertThat(keysOfAnswers(listOf(7 * WriteLimit.TURN_BYTES), 5, 100)).containsExactly(1, 0);
   }
 
   private void afterIterations(int iterations, int busyMillis, Runnable then) {

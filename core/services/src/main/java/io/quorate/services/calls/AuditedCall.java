@@ -1,11 +1,10 @@
-package io.quorate.services.auth;
+package io.quorate.services.calls;
 
 import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
-import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.auth.AuthPorts;
 import io.quorate.services.rpc.CallAudit;
-import io.quorate.services.rpc.Rpc;
-import io.quorate.services.zookeeper.TreeService;
+import io.quorate.services.rpc.Effect;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,26 +15,15 @@ final class AuditedCall implements CallAudit {
   private static final List<String> DENIALS =
       List.of("PERMISSION_DENIED", "UNAUTHENTICATED", "NO_AUTH");
 
-  private final Authorizer authorizer;
   private final AuthPorts.Audit log;
-  private final ApiMethod<?> method;
-  private final Rpc.Metadata metadata;
-  private final CheckedCaller caller;
+  private final Call call;
 
   /// The groups for which a change of the current request has already been logged.
   private final List<String> changed = new ArrayList<>(0);
 
-  AuditedCall(
-      Authorizer authorizer,
-      AuthPorts.Audit log,
-      ApiMethod<?> method,
-      Rpc.Metadata metadata,
-      CheckedCaller caller) {
-    this.authorizer = authorizer;
+  AuditedCall(AuthPorts.Audit log, Call call) {
     this.log = log;
-    this.method = method;
-    this.metadata = metadata;
-    this.caller = caller;
+    this.call = call;
   }
 
   @Override
@@ -47,9 +35,9 @@ final class AuditedCall implements CallAudit {
   /// requests separately, because several requests share one command.
   @Override
   public void onChange(String group, long revision) {
-    if (revision != 0 && !method.descriptor().equals(TreeService.CONNECT)) {
+    if (revision != 0 && call.method().effect() != Effect.SERVES_TREE) {
       changed.add(group);
-      write(group, method.name(), "", List.of(), Code.OK.name(), revision);
+      write(group, call.method().name(), "", List.of(), Code.OK.name(), revision);
     }
   }
 
@@ -57,8 +45,7 @@ final class AuditedCall implements CallAudit {
   public void onTreeRequest(
       String operation, boolean isRead, List<String> identities, String outcome, long revision) {
     if (!isRead || includesRead(outcome)) {
-      var group = authorizer.groupsOf(method, metadata, Bytes.EMPTY, caller).getFirst();
-      write(group, "ZooKeeper/" + operation, "", identities, outcome, revision);
+      write(call.groupName(), "ZooKeeper/" + operation, "", identities, outcome, revision);
     }
   }
 
@@ -68,11 +55,11 @@ final class AuditedCall implements CallAudit {
   /// @param request the request's bytes; empty if the request must not be parsed
   void onRequest(Bytes request, Code outcome) {
     if (includesRead(outcome.name()) || !isRead(request)) {
-      var target = method.targetOf(request, authorizer.minVersions().policy());
+      var target = call.method().targetOf(request, call.calls.policy());
 
-      for (var group : authorizer.groupsOf(method, metadata, request, caller)) {
+      for (var group : call.groupsOf(request)) {
         if (outcome != Code.OK || !changed.contains(group)) {
-          write(group, method.name(), target, List.of(), outcome.name(), 0);
+          write(group, call.method().name(), target, List.of(), outcome.name(), 0);
         }
       }
     }
@@ -84,22 +71,21 @@ final class AuditedCall implements CallAudit {
   }
 
   private boolean isRead(Bytes request) {
-    return method.effect().isRead()
-        || (!request.isEmpty()
-            && method.onlyReads(() -> authorizer.demand(method, metadata, request)));
+    return call.method().effect().isRead()
+        || (!request.isEmpty() && call.method().onlyReads(call::demand));
   }
 
   /// The user's name for the log. While authentication is off, it is the common name of the
   /// client's certificate, if there is one.
   private String user() {
-    var commonName = metadata.credentials().commonName();
-    boolean hasUsers = authorizer.minVersions().policy().isEnabled();
-    return hasUsers || commonName == null ? caller.name() : commonName;
+    var commonName = call.metadata().credentials().commonName();
+    boolean hasUsers = call.calls.policy().isEnabled();
+    return hasUsers || commonName == null ? call.rights().name() : commonName;
   }
 
   private void write(
       String group,
-      String call,
+      String method,
       String target,
       List<String> identities,
       String outcome,
@@ -107,12 +93,12 @@ final class AuditedCall implements CallAudit {
     log.lines()
         .accept(
             new AuthPorts.AuditRecord(
-                authorizer.wallMillis(),
+                call.calls.node.wallMillis(),
                 user(),
                 String.join(" ", identities),
-                metadata.credentials().address(),
+                call.metadata().credentials().address(),
                 group,
-                call,
+                method,
                 target,
                 outcome,
                 revision));

@@ -1,4 +1,4 @@
-package io.quorate.server.rpc;
+package io.quorate.server.pacing;
 
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import java.lang.management.ManagementFactory;
@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 ///
 /// This class measures the CPU time of the thread, because a pause of the node says nothing about
 /// the connection that was being read.
-public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
+public final class ReadLimit extends DefaultMaxMessagesRecvByteBufAllocator {
   static final int MAX_BYTES = 32 << 10;
 
   static final int MIN_BYTES = 1 << 10;
@@ -23,11 +23,11 @@ public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
 
   private final LongSupplier cpuNanos;
 
-  public InputTurns() {
+  public ReadLimit() {
     this(() -> ThreadClock.BEAN.getCurrentThreadCpuTime());
   }
 
-  InputTurns(LongSupplier cpuNanos) {
+  ReadLimit(LongSupplier cpuNanos) {
     super(1);
     this.cpuNanos = cpuNanos;
   }

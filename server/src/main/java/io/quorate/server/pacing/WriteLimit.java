@@ -1,19 +1,19 @@
-package io.quorate.server.rpc;
+package io.quorate.server.pacing;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.SingleThreadEventLoop;
+import java.util.function.LongConsumer;
 
-/// Lets a connection send a large response in portions, called turns. Between two turns, the loop
-/// reads its sockets and answers other calls. HTTP/2 then puts those answers before the rest of the
-/// response.
+/// Lets a connection send a large response in portions. Between two portions, the loop reads its
+/// sockets and answers other calls. HTTP/2 then puts those answers before the rest of the response.
 ///
 /// Without these pauses, a loop would write until the client's window or the socket is full, which
 /// may be many megabytes.
-final class OutputTurns extends ChannelOutboundHandlerAdapter {
-  static final int TURN_BYTES = 128 << 10;
+public final class WriteLimit extends ChannelOutboundHandlerAdapter {
+  public static final int TURN_BYTES = 128 << 10;
 
   /// If a connection has waited longer than this to send the next portion of its output, that
   /// portion may be proportionally larger. Otherwise the long iterations of an overloaded loop
@@ -26,15 +26,21 @@ final class OutputTurns extends ChannelOutboundHandlerAdapter {
   /// unwritable.
   private static final int FLAG = 1;
 
+  private final LongConsumer onSent;
   private long bytesLeft = TURN_BYTES;
   private long unreportedBytes;
   private boolean isPaused;
+
+  /// @param onSent takes the number of written bytes from time to time
+  public WriteLimit(LongConsumer onSent) {
+    this.onSent = onSent;
+  }
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     int bytes = message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
     context.write(message, promise);
-    report(context, bytes);
+    report(bytes);
     bytesLeft -= bytes;
 
     if (bytesLeft <= 0 && !isPaused && context.executor() instanceof SingleThreadEventLoop loop) {
@@ -44,13 +50,10 @@ final class OutputTurns extends ChannelOutboundHandlerAdapter {
     }
   }
 
-  private void report(ChannelHandlerContext context, int bytes) {
+  private void report(int bytes) {
     unreportedBytes += bytes;
     if (unreportedBytes >= TURN_BYTES) {
-      var connection = ClientConnection.of(context.channel());
-      if (connection != null) {
-        connection.onSent(unreportedBytes);
-      }
+      onSent.accept(unreportedBytes);
       unreportedBytes = 0;
     }
   }

@@ -19,6 +19,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.accounts.AccountTree;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
+import io.quorate.server.pacing.CancelLimit;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import java.io.ByteArrayOutputStream;
@@ -35,8 +36,8 @@ import java.util.logging.StreamHandler;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CancelTurnsTest {
-  private static final int CALLS = 4 * CancelTurns.TURN_CALLS;
+class CancelLimitTest {
+  private static final int CALLS = 4 * CancelLimit.TURN_CALLS;
 
   private final TestLoops loops = TestLoops.withClientLoops(0);
   private final SingleThreadEventLoop node = (SingleThreadEventLoop) loops.node().next();
@@ -129,7 +130,7 @@ class CancelTurnsTest {
       node.execute(() -> accepted.forEach(each -> each.pipeline().firstContext().close()));
 
       assertThat(cancelled.await(PATIENCE_SECONDS, SECONDS)).isTrue();
-      assertThat(node.submit(() -> mostInAnIteration).get()).isBetween(1, CancelTurns.TURN_CALLS);
+      assertThat(node.submit(() -> mostInAnIteration).get()).isBetween(1, CancelLimit.TURN_CALLS);
       assertThat(node.submit(accounts::bytes).get()).isZero();
       handler.flush();
       assertThat(logged.size()).as("bytes in gRPC's log").isZero();

@@ -1,4 +1,4 @@
-package io.quorate.server.rpc;
+package io.quorate.server.pacing;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// gRPC would cancel them all in one task. That takes 20 µs for each call, so a client that has
 /// leaked many streams would stop a busy node for so long that the other nodes elect new leaders.
-final class CancelTurns extends ChannelInboundHandlerAdapter {
+public final class CancelLimit extends ChannelInboundHandlerAdapter {
   /// The maximum number of calls that a loop cancels in one iteration, for all its connections
   /// together.
-  static final int TURN_CALLS = 512;
+  public static final int TURN_CALLS = 512;
 
   /// If a closed connection has no more than this many calls, gRPC itself cancels them.
   private static final int FEW_CALLS = 32;
 
-  private static final Logger LOG = LoggerFactory.getLogger(CancelTurns.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CancelLimit.class);
 
   /// For each event loop, the closed connections whose calls have not all been cancelled yet.
   private static final FastThreadLocal<Queue<Closed>> CLOSED =
@@ -38,7 +38,7 @@ final class CancelTurns extends ChannelInboundHandlerAdapter {
 
   private final Http2ConnectionHandler grpc;
 
-  CancelTurns(Http2ConnectionHandler grpc) {
+  public CancelLimit(Http2ConnectionHandler grpc) {
     this.grpc = grpc;
   }
 
