@@ -41,7 +41,7 @@ final class TransactionCommit {
   /// Receives the result of the transaction. Exactly one of the methods whose names begin with `on`
   /// is called, once.
   interface Result {
-    /// The search that is told of each group that reports a conflict.
+    /// The search for the place of a conflict, which begins when a group reports one.
     ConflictSearch conflicts();
 
     /// Begins to time a step in a group, and returns the action that ends the step.

@@ -140,7 +140,7 @@ abstract class ConsistentCut {
     });
   }
 
-  /// Adds and drops parts of the cut, so that exactly the wanted groups that exist have a part.
+  /// Adds and drops parts of the cut, so that exactly the existing [#wantedGroups] have a part.
   ///
   /// @return whether any part was added
   private boolean addParts() {

@@ -1,7 +1,7 @@
 package io.quorate.examples.bank;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-/// Says which group has each key of a branch. During a move, the keys up to `lastMoved` are in the
+/// Maps each key of a branch to its group. During a move, the keys up to `lastMoved` are in the
 /// group `to`, and the others in the group `from`. Otherwise both groups are the same.
 
 import java.util.Arrays;

@@ -128,7 +128,7 @@ public final class BufferedTransaction {
   ///
   /// @param limit the number of keys after which the read stops; 0 for no limit
   public Promise<Read> read(Task task, Keys keys, long limit, boolean isDescending) {
-    // Without the service for transactions, nobody could confirm a stale read.
+    // Without the service for transactions, no call could confirm a stale read.
     boolean followsPlan =
         plan.level != null && task.core().mayHave(ClientCore.Service.TRANSACTIONS);
     var level = followsPlan ? plan.level : task.view().level();
