@@ -250,7 +250,7 @@ class HonestLoadIT {
     assertThat(results(lists.stream())).hasSize(16).containsOnly(24);
   }
 
-  /// The first requests take longer to arrive than a node lets its memory stand still.
+  /// The first requests take longer to arrive than a node tolerates a queue without progress.
   @Test
   void loaderOnASlowLinkIsWaitedFor() throws Exception {
     var channel = connect(slowly(4 * MEGABYTE));

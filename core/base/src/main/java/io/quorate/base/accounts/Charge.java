@@ -178,7 +178,7 @@ public final class Charge {
   }
 
   /// Reports that more of a request has arrived for which the call has taken room. The calls that
-  /// wait behind it then know that this room will become free.
+  /// wait for room then know that this room will become free.
   public void onProgress() {
     tree.queue().onProgress();
   }

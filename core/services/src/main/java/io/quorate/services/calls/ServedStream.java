@@ -468,7 +468,7 @@ final class ServedStream extends Call implements StreamRpc.Requests {
           }
         },
         why -> {
-          // The service hears of it in a later turn, because it may be iterating over its streams.
+          // The service is notified in a later turn, because it may be iterating over its streams.
           fail(why);
           calls.node.after(0, this::onCancel);
         });

@@ -60,8 +60,7 @@ public final class SnapshotCut extends ConsistentCut {
     if (hasNewParts) {
       // A group that has just been added to the backup runs a read barrier first. Its snapshot also
       // needs the recent changes of leases, and those create no revision that would reveal a
-      // lagging
-      // replica.
+      // lagging replica.
       run(Step.BARRIER, _ -> take());
     } else {
       run(Step.TAKE, this::confirm);

@@ -82,8 +82,7 @@ final class Shards {
               .orElseThrow(() -> new BankException("there is no branch " + branch));
     }
     // With stale reads, a route may be missing or lead in a circle. `atomically` then notices that
-    // the
-    // reads were stale, and runs the function again instead of passing its exception on.
+    // the reads were stale, and runs the function again instead of passing its exception on.
     for (var visited = new HashSet<String>(); visited.add(shard); ) {
       var route =
           Route.decode(transaction.in(shard).get(ROUTES + branch).orElseThrow().value().toString());

@@ -48,8 +48,7 @@ public final class SharedResource<T> {
 
     Creation(Task first) {
       // The creation uses the first caller's timeout, which decides how soon the next node is
-      // tried.
-      // Its time for retries decides how long a session lasts.
+      // tried. Its time for retries decides how long a session lasts.
       var view = first.view();
       var background = view.inBackground().within(view.timeout()).retryingFor(view.retryFor());
       own = first.core().begin(background).endless();

@@ -230,8 +230,7 @@ public final class BufferedTransaction {
     }
     // All reads of one group saw one revision, but two cases still need a check by the cluster. A
     // transaction across groups may have been about to change the keys of the later reads, and a
-    // read
-    // at a weaker level may be stale.
+    // read at a weaker level may be stale.
     boolean isInOneGroup = read.size() == 1;
     boolean isOneRead = read.firstEntry().getValue().reads.size() == 1;
     if (isInOneGroup
