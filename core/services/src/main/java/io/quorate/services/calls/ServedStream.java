@@ -297,7 +297,8 @@ final class ServedStream extends Call implements StreamRpc.Requests {
   }
 
   private CallSummary summary(StreamStep ended, int replyBytes, @Nullable RpcError error) {
-    var ofPort = Stream.ofNullable(permit().user()).map(User::name);
+    var user = permit().user();
+    var ofPort = user == null ? Stream.<String>empty() : Stream.of(user.name());
     var parts = ended.parts();
     return new CallSummary(
         ended.name(),
