@@ -10,7 +10,8 @@ import java.util.function.LongUnaryOperator;
 
 public final class DistributedCounter {
   /// The reasons for which the cluster refuses an addition that a read and a comparison can
-  /// replace. These also produce the exceptions for a value that is not a number, and for an overflow.
+  /// replace. These also produce the exceptions for a value that is not a number, and for an
+  /// overflow.
   private static final Set<String> NO_ADDITION =
       Set.of(
           Failure.UNSUPPORTED_IN_TRANSACTION.name(),

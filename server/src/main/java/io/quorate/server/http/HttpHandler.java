@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
@@ -391,8 +392,15 @@ public final class HttpHandler extends ChannelDuplexHandler {
     if (answer.location() != null) {
       exchange.headers().set(HttpHeaderNames.LOCATION, answer.location());
     }
-    return exchange.respond(
-        answer.status(), Unpooled.wrappedBuffer(answer.body().asReadOnlyByteBuffer()));
+    var body = answer.body();
+    if (body.size() >= Gzip.MIN_BYTES) {
+      exchange.headers().add(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT_ENCODING);
+      if (Gzip.isAccepted(exchange.request().headers())) {
+        exchange.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
+        body = answer.gzipped().get();
+      }
+    }
+    return exchange.respond(answer.status(), Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer()));
   }
 
   @Override

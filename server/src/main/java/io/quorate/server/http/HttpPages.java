@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.server.pacing.SharedResult;
@@ -19,8 +20,17 @@ public final class HttpPages {
   /// An HTTP response. Its body is encoded already, so that many readers can share it.
   ///
   /// @param location the target of a redirection
+  /// @param gzipped compresses the body at its first call
   record Answer(
-      HttpResponseStatus status, String type, ByteString body, @Nullable String location) {
+      HttpResponseStatus status,
+      String type,
+      ByteString body,
+      @Nullable String location,
+      Supplier<ByteString> gzipped) {
+    Answer(HttpResponseStatus status, String type, ByteString body, @Nullable String location) {
+      this(status, type, body, location, Suppliers.memoize(() -> Gzip.compress(body))::get);
+    }
+
     Answer(HttpResponseStatus status, String type, String body) {
       this(status, type, ByteString.copyFromUtf8(body), null);
     }

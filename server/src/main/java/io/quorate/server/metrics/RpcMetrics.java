@@ -5,6 +5,7 @@ import io.quorate.server.rpc.RpcCounters;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /// Metrics of client calls (etcd-P3, P4, P6).
 final class RpcMetrics {
@@ -12,7 +13,18 @@ final class RpcMetrics {
   private static final List<String> ENDED =
       List.of("grpc_type", "grpc_service", "grpc_method", "grpc_code");
 
+  /// The services whose series exist before their first call, because dashboards for etcd show
+  /// them.
+  private static final Set<String> ALWAYS_SHOWN =
+      Set.of("etcdserverpb.KV", "etcdserverpb.Watch", "etcdserverpb.Lease");
+
   private RpcMetrics() {}
+
+  /// The methods that have series. Each has twenty, and most methods are never called.
+  private static Stream<RpcCounters.Method> shown(RpcCounters calls) {
+    return calls.methods().stream()
+        .filter(method -> method.startedCount() > 0 || ALWAYS_SHOWN.contains(method.service()));
+  }
 
   /// Registers the metrics of client calls.
   ///
@@ -43,8 +55,7 @@ final class RpcMetrics {
                 + "to its grpc-timeout counts as DeadlineExceeded.",
             ENDED,
             values ->
-                calls
-                    .methods()
+                shown(calls)
                     .forEach(method ->
                         method.forEachCode((code, count) ->
                             values.add(
@@ -84,8 +95,7 @@ final class RpcMetrics {
           "Duration of calls, in seconds.",
           METHOD,
           histograms ->
-              calls
-                  .methods()
+              shown(calls)
                   .forEach(method ->
                       histograms.add(
                           together(method), method.type(), method.service(), method.name())));
@@ -103,8 +113,7 @@ final class RpcMetrics {
         help,
         METHOD,
         values ->
-            calls
-                .methods()
+            shown(calls)
                 .forEach(method ->
                     values.add(
                         value.applyAsDouble(method),

@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,9 +11,12 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,10 +61,41 @@ class HttpHandlerTest {
   private String received() {
     var all = new StringBuilder();
     while (client.readOutbound() instanceof ByteBuf part) {
-      all.append(part.toString(US_ASCII));
+      all.append(part.toString(ISO_8859_1));
       part.release();
     }
     return all.toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "gzip | true",
+        "deflate, GZIP, br | true",
+        "gzip;q=0.05, identity | true",
+        "br;q=0, gzip ; q=1.0 | true",
+        "gzip;q=0 | false",
+        "gzip;q=0.000, br | false",
+        "x-gzipped | false",
+        "identity | false"
+      })
+  void largePageIsCompressedIfTheClientAcceptsIt(String accepted, boolean isCompressed)
+      throws IOException {
+    var page = "a line of the page\n".repeat(500);
+    var request = "GET /slow HTTP/1.1\r\nHost: a\r\nAccept-Encoding: " + accepted + "\r\n\r\n";
+    client.writeInbound(Unpooled.copiedBuffer(request, US_ASCII));
+
+    slow.getFirst().answer(HttpPages.Answer.ok(HttpPages.TEXT, page));
+    client.runPendingTasks();
+
+    var response = received().split("\r\n\r\n", 2);
+    var sent = new ByteArrayInputStream(response[1].getBytes(ISO_8859_1));
+    assertThat(response[0])
+        .contains("vary: accept-encoding", "content-length: " + sent.available());
+    assertThat(response[0].contains("content-encoding: gzip")).isEqualTo(isCompressed);
+    assertThat(isCompressed ? new GZIPInputStream(sent) : sent)
+        .hasBinaryContent(page.getBytes(US_ASCII));
   }
 
   @Test

@@ -292,6 +292,13 @@ class MetricsIT {
   }
 
   @Test
+  void rareMethodsHaveSeriesOnlyAfterTheirFirstCall() {
+    assertThat(grpc("grpc_server_started_total", "grpc_method=\"Snapshot\"")).isOne();
+    assertThat(metrics.keySet()).noneMatch(series -> series.contains("\"Defragment\""));
+    assertThat(metrics).hasSizeLessThan(2_000);
+  }
+
+  @Test
   void bucketsMatchEtcdsAndAreCumulative() {
     var name = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
     assertThat(metrics).containsKeys(name + "0.001\"}", name + "8.192\"}", name + "+Inf\"}");

@@ -15,8 +15,8 @@ public sealed interface Verdict {
   ///   of watches can go on
   record Refuse(RpcError error, boolean isOfRequest) implements Verdict {}
 
-  /// @param phase how the log of slow calls names the wait. A wait in [Phase#QUEUE] fails its
-  ///   call when it can no longer finish in time. All other waits end by themselves
+  /// @param phase how the log of slow calls names the wait. A wait in [Phase#QUEUE] fails its call
+  ///   when it can no longer finish in time. All other waits end by themselves
   /// @param mostNanos a further limit for a wait in a queue
   /// @param ifLate the error of a call that has waited too long
   /// @param begin starts the wait, and later tells the waiter the stage's next verdict
