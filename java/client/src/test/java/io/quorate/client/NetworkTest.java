@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +20,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("sets the JVM's proxy, and lists its threads")
 class NetworkTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int LARGE_BYTES = 1_000_000;
 
   private final AtomicInteger requests = new AtomicInteger();

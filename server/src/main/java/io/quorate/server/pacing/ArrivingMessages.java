@@ -106,7 +106,7 @@ public final class ArrivingMessages extends Http2FrameListenerDecorator {
   /// Reports the messages of the call that is starting.
   ///
   /// @param takesManyRequests whether the client streams its requests. Such a call gets the wide
-  ///   window at once
+  ///   window after its first request
   /// @return the flow control of the call
   public Flow follow(Request request, boolean takesManyRequests) {
     var tracer = requireNonNull(TRACER.get());
@@ -114,9 +114,7 @@ public final class ArrivingMessages extends Http2FrameListenerDecorator {
     tracer.request = request;
     tracer.frames = this;
     tracer.stream = connection.stream(connection.remote().lastStreamCreated());
-    if (takesManyRequests) {
-      setWindow(tracer.stream, WINDOW_BYTES);
-    }
+    tracer.takesManyRequests = takesManyRequests;
     return tracer;
   }
 
@@ -193,6 +191,7 @@ public final class ArrivingMessages extends Http2FrameListenerDecorator {
     @Nullable Request request;
     @Nullable Http2Stream stream;
     @Nullable ArrivingMessages frames;
+    boolean takesManyRequests;
     long announced;
     long arrived;
 
@@ -240,6 +239,9 @@ public final class ArrivingMessages extends Http2FrameListenerDecorator {
     public void inboundMessageRead(int number, long wireSize, long uncompressedSize) {
       arrived = 0;
       hold(0, 0);
+      if (number == 0 && takesManyRequests && frames != null) {
+        frames.setWindow(stream, WINDOW_BYTES);
+      }
     }
 
     @Override

@@ -207,12 +207,12 @@ class ClientLoopsTest {
   @Test
   void requestsThatNoHandlerTakesAreLimited() throws Exception {
     var large = List.of(Bytes.of(new byte[MEBIBYTE - 1_000]));
-    var ends = IntStream.range(0, 3).mapToObj(_ -> new Call(DEAF, large).end).toList();
+    var ends =
+        IntStream.range(0, 20)
+            .mapToObj(_ -> new Call(DEAF, large).end)
+            .toArray(CompletableFuture<?>[]::new);
 
-    var first =
-        (Status)
-            CompletableFuture.anyOf(ends.get(0), ends.get(1), ends.get(2))
-                .get(PATIENCE_SECONDS, SECONDS);
+    var first = (Status) CompletableFuture.anyOf(ends).get(PATIENCE_SECONDS, SECONDS);
 
     assertThat(first.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
   }

@@ -21,6 +21,12 @@ final class RawCalls implements AutoCloseable {
   private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
   private static final int CANCEL = 8;
+
+
+  /// A request counts as held back if its window stays narrow for this long. A node that is only
+  /// late makes a flood smaller, and fails no test.
+  private static final int HELD_BACK_MILLIS = 100;
+
   private static final int FRAME_BYTES = 16 << 10;
 
   private final Socket socket = new Socket();
@@ -126,7 +132,7 @@ final class RawCalls implements AutoCloseable {
 
   private boolean awaitWideWindow() {
     try {
-      socket.setSoTimeout(100);
+      socket.setSoTimeout(HELD_BACK_MILLIS);
       var in = new DataInputStream(socket.getInputStream());
       while (widened != stream) {
         var header = ByteBuffer.allocate(9);
