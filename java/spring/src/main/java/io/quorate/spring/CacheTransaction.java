@@ -10,14 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.util.ClassUtils;
@@ -98,18 +98,24 @@ final class CacheTransaction {
     return state == State.OPEN;
   }
 
-  /// Runs work under the lock if this transaction is open, and returns whether it is.
-  private boolean ifOpen(Runnable work) {
+  /// Runs work under the lock if this transaction is open. Otherwise the result is empty.
+  private <T> Optional<T> whileOpen(Supplier<@Nullable T> work) {
     lock.lock();
     try {
-      boolean wasOpen = isOpen();
-      if (wasOpen) {
-        work.run();
-      }
-      return wasOpen;
+      return isOpen() ? Optional.ofNullable(work.get()) : Optional.empty();
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Like [#whileOpen], and returns whether the work has run.
+  private boolean ifOpen(Runnable work) {
+    return whileOpen(
+            () -> {
+              work.run();
+              return true;
+            })
+        .isPresent();
   }
 
   /// Returns a lookup that stores a value only if its key is unchanged since the source was first
@@ -178,17 +184,15 @@ final class CacheTransaction {
 
   /// Whether this transaction holds a key, so that a cache hit could hide its own write.
   boolean covers(OpenCache cache, String key) {
-    var isHeld = new AtomicBoolean();
-    ifOpen(() -> isHeld.set(changes.containsKey(cache) && changes.get(cache).covers(key)));
-    return isHeld.get();
+    return whileOpen(() -> changes.containsKey(cache) && changes.get(cache).covers(key))
+        .orElse(false);
   }
 
   /// Returns the value that this transaction will store for a key, or null if there is none.
   @Nullable ValueWrapper pending(OpenCache cache, String key) {
-    var store = new AtomicReference<@Nullable Store>();
-    ifOpen(() -> store.set(stores.get(new Entry(cache, key))));
-    var found = store.get();
-    return found == null ? null : found.value;
+    return this.<Store>whileOpen(() -> stores.get(new Entry(cache, key)))
+        .map(Store::value)
+        .orElse(null);
   }
 
   void evictAfterRollback(OpenCache cache, String key) {

@@ -34,8 +34,16 @@ final class ManualHandle extends CacheHandle {
   /// @param lookup the lookup that missed, or null if the lookup threw an exception or has been
   ///   forgotten
   /// @param transaction the transaction of the lookup; null if it had none
+  /// @param loads the number of asynchronous callers that have missed since, and may each put
   private record Miss(
-      @Nullable CacheLookup<ValueWrapper> lookup, @Nullable CacheTransaction transaction) {}
+      @Nullable CacheLookup<ValueWrapper> lookup,
+      @Nullable CacheTransaction transaction,
+      int loads) {
+    /// Returns null if no load is left.
+    @Nullable Miss plus(int more) {
+      return loads + more == 0 ? null : new Miss(lookup, transaction, loads + more);
+    }
+  }
 
   private final Map<Load, Miss> misses = new LinkedHashMap<>();
 
@@ -80,9 +88,10 @@ final class ManualHandle extends CacheHandle {
       @Nullable CacheLookup<ValueWrapper> lookup,
       CacheTransaction transaction,
       boolean isAsync) {
-    misses.putIfAbsent(
+    misses.merge(
         new Load(key, isAsync ? ANY_THREAD : thisThread()),
-        new Miss(lookup, transaction.isAbsent() ? null : transaction));
+        new Miss(lookup, transaction.isAbsent() ? null : transaction, 1),
+        (first, next) -> isAsync ? first.plus(1) : first);
     if (misses.size() > MAX_MISSES) {
       var oldest = misses.keySet().iterator().next();
       misses.remove(oldest);
@@ -93,9 +102,11 @@ final class ManualHandle extends CacheHandle {
   private synchronized @Nullable Miss takeMiss(String key) {
     var own = new Load(key, thisThread());
     var async = new Load(key, ANY_THREAD);
-    var miss = misses.containsKey(own) ? misses.remove(own) : misses.remove(async);
+    var load = misses.containsKey(own) ? own : async;
+    var miss = misses.get(load);
+    misses.computeIfPresent(load, (same, first) -> first.plus(-1));
     boolean isForgotten = forgotten.get(own.bit()) || forgotten.get(async.bit());
-    return miss == null && isForgotten ? new Miss(null, null) : miss;
+    return miss == null && isForgotten ? new Miss(null, null, 1) : miss;
   }
 
   @Override

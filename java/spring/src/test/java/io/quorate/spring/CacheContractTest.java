@@ -257,6 +257,19 @@ class CacheContractTest extends Applications {
   }
 
   @Test
+  void eachOfTwoAsynchronousLoadsNoticesAnEviction() {
+    var cache = kept();
+    IntStream.range(0, 2).forEach(load -> Objects.requireNonNull(cache.retrieve("tea")).join());
+    cache.evict("tea");
+
+    IntStream.range(0, 2).forEach(load -> cache.put("tea", 100));
+
+    assertThat(cache.get("tea")).isNull();
+    cache.put("tea", 200);
+    assertThat(cache.get("tea", Integer.class)).isEqualTo(200);
+  }
+
+  @Test
   void nullValueOfSpringIsStoredAsNull() {
     var cache = kept();
     cache.put("tea", NullValue.INSTANCE);
