@@ -22,7 +22,6 @@ final class RawCalls implements AutoCloseable {
   private static final int END_HEADERS = 4;
   private static final int CANCEL = 8;
 
-
   /// A request counts as held back if its window stays narrow for this long. A node that is only
   /// late makes a flood smaller, and fails no test.
   private static final int HELD_BACK_MILLIS = 100;
