@@ -611,6 +611,8 @@ class ReleasedDataIT {
             "removed or changed since %s, each with its upgrade step in the changelog",
             Releases.last())
         .satisfiesExactly(
+            line -> assertThat(line).startsWith("client.ClusterLoad$Row: components ["),
+            line -> assertThat(line).startsWith("client.ClusterLoad$Row: new("),
             line -> assertThat(line).startsWith("spring.QuorateProperties: components ["),
             line -> assertThat(line).startsWith("spring.QuorateProperties: new("));
   }
