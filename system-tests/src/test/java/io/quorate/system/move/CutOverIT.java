@@ -322,7 +322,7 @@ class CutOverIT {
       assertThat(move.cluster.command("put", "a", "lost", "--timeout=2").err())
           .contains("follows an etcd");
       assertThat(move.cluster.command("status").err())
-          .contains("finish with quorate move cut-over");
+          .contains("neither side may take writes", "quorate move cut-over");
 
       assertThat(move.run("undo").success()).startsWith("etcd serves.");
       move.etcdctl("put", "a", "1").success();
@@ -382,7 +382,7 @@ class CutOverIT {
                 !move.cluster
                     .command("status")
                     .err()
-                    .contains("finish with quorate move cut-over"));
+                    .contains("neither side may take writes", "quorate move cut-over"));
         // The write comes only after the cut-over has noticed the disarmed alarm, because the
         // cut-over could otherwise report the write instead of the alarm.
         move.etcdctl("put", "a", "1").success();
