@@ -52,9 +52,9 @@ final class JsonValues implements Codec<ValueWrapper> {
   public byte[] encode(ValueWrapper wrapper) {
     var value = Objects.requireNonNull(wrapper.get());
     var type = typeOf(value, wrapper instanceof TypedValue typed ? typed.type() : null);
-    var lazy = ValueComparison.lazyPartOf(value);
-    if (lazy != null) {
-      throw refusal(value, "it has a lazy part of Hibernate, " + lazy);
+    var unwritable = ValueComparison.unwritablePartOf(value);
+    if (unwritable != null) {
+      throw refusal(value, "it has " + unwritable);
     }
     byte[] text;
     Object copy;

@@ -3,6 +3,7 @@ package io.quorate.spring;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.net.URL;
+import java.nio.file.Path;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.BaseStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,23 +47,39 @@ final class ValueComparison {
     return new ValueComparison().compare(value, copy);
   }
 
-  /// Returns the class of a proxy or of an unloaded collection of Hibernate within a value, or null
-  /// if there is none. Writing it could load a large part of the database.
-  static @Nullable String lazyPartOf(Object value) {
+  /// Describes a part of a value that must not be written, or returns null if there is none.
+  /// Writing a lazy part of Hibernate could load much of the database, and writing an iterator
+  /// would leave it empty for the caller.
+  static @Nullable String unwritablePartOf(Object value) {
     var seen = Collections.newSetFromMap(new IdentityHashMap<>());
     var waiting = new ArrayDeque<>(List.of(value));
     while (!waiting.isEmpty()) {
       var next = waiting.remove();
-      var name = next.getClass().getName();
-      if (name.contains("$HibernateProxy")
-          || (name.startsWith("org.hibernate.collection.")
-              && Boolean.FALSE.equals(
-                  new DirectFieldAccessor(next).getPropertyValue("initialized")))) {
-        return name;
+      if (isLazy(next)) {
+        return "a lazy part of Hibernate, " + next.getClass().getName();
+      } else if (mayBeReadOnlyOnce(next)) {
+        return "a part that can be read only once, " + next.getClass().getName();
       }
       partsOf(next).filter(each -> each != null && seen.add(each)).forEach(waiting::add);
     }
     return null;
+  }
+
+  private static boolean isLazy(Object value) {
+    var name = value.getClass().getName();
+    return name.contains("$HibernateProxy")
+        || (name.startsWith("org.hibernate.collection.")
+            && Boolean.FALSE.equals(
+                new DirectFieldAccessor(value).getPropertyValue("initialized")));
+  }
+
+  private static boolean mayBeReadOnlyOnce(Object value) {
+    if (value instanceof Iterable && !(value instanceof Collection || value instanceof Path)) {
+      return isOfJdk(value) || value.getClass().isSynthetic();
+    }
+    return value instanceof Iterator
+        || value instanceof BaseStream
+        || value.getClass().getName().startsWith("kotlin.sequences.");
   }
 
   private static Stream<?> partsOf(Object value) {
@@ -69,6 +89,10 @@ final class ValueComparison {
       return elementsOf(value).stream();
     } else if (value instanceof Optional<?> optional) {
       return optional.stream();
+    } else if (value instanceof AtomicReference<?> reference) {
+      return Stream.ofNullable(reference.get());
+    } else if (value instanceof Map.Entry<?, ?> entry && isOfJdk(value)) {
+      return Stream.of(entry.getKey(), entry.getValue());
     }
     return Shapes.fieldsOf(value.getClass()).stream()
         .filter(field -> field.canAccess(value))

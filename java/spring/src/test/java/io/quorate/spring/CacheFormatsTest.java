@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,31 @@ class CacheFormatsTest {
         ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", null)
             ? Stream.of(new Jackson2())
             : Stream.empty());
+  }
+
+  record Holder(Object content) {}
+
+  @ParameterizedTest
+  @MethodSource("libraries")
+  void valueThatCanBeReadOnlyOnceIsRefusedUntouched(Json json) {
+    var iterator = List.of("a").iterator();
+    var stream = Stream.of("a");
+    Iterable<String> iterable = () -> iterator;
+    for (var part : List.of(iterator, stream, iterable)) {
+      for (var value :
+          List.of(
+              part,
+              new Holder(part),
+              List.of(part),
+              Map.entry("key", part),
+              new AtomicReference<>(part))) {
+        var type = ResolvableType.forClass(value.getClass());
+        assertThatThrownBy(() -> values(json, type).encode(new TypedValue(value, type)))
+            .hasMessageContaining("can be read only once");
+      }
+    }
+    assertThat(iterator.hasNext()).isTrue();
+    assertThat(stream.toList()).containsExactly("a");
   }
 
   private static JsonValues values(Json json, ResolvableType... types) {
