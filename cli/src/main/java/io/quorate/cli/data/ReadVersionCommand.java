@@ -18,7 +18,10 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {"0:printed", "1:failed", "2:wrong usage"})
 public final class ReadVersionCommand extends ClusterCommand {
-  @Parameters(paramLabel = "GROUP", description = "The groups (default: the group of --group).")
+  @Parameters(
+      split = ",",
+      paramLabel = "GROUP",
+      description = "The groups (default: the group of --group).")
   List<String> groups = List.of();
 
   @Override

@@ -16,6 +16,12 @@ public record Feed(
     Duration interval,
     boolean previous,
     @Nullable KeyRange directory) {
+  public Feed {
+    if (interval.isNegative()) {
+      throw new IllegalArgumentException("the interval of a feed is negative: " + interval);
+    }
+  }
+
   /// Returns a feed with a batch each second.
   public static Feed of(KeyRange range, ReadVersion after) {
     return new Feed(range, after, Duration.ofSeconds(1), false, null);

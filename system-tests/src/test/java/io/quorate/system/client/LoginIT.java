@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.ConnectionListener;
 import io.quorate.client.Event;
+import io.quorate.client.Feed;
+import io.quorate.client.FeedListener;
 import io.quorate.client.KeyRange;
 import io.quorate.client.LockListener;
 import io.quorate.client.Permission;
 import io.quorate.client.QuorateException;
+import io.quorate.client.ReadVersion;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.embedded.EmbeddedCluster;
@@ -104,6 +107,36 @@ class LoginIT {
       assertThat(events.end.get().code()).isEqualTo("PERMISSION_DENIED");
       assertThatThrownBy(() -> holder.put("count", "denied"))
           .isInstanceOf(QuorateException.Refused.class);
+    }
+  }
+
+  @Test
+  void feedWithoutTheRightToReadEndsBeforeAnyChange() throws Exception {
+    try (var cluster = EmbeddedCluster.builder().rootPassword("secret").start();
+        var root = cluster.connect();
+        var ann = cluster.client().user("ann", "pw").build()) {
+      root.auth().addUser("ann", "pw");
+      root.auth().addRole("app");
+      root.auth().grantPermission("app", Permission.Access.READ, KeyRange.prefix("app/"));
+      root.auth().grantRole("ann", "app");
+      var end = new CompletableFuture<String>();
+
+      ann.feed(
+          Feed.of(KeyRange.prefix(""), ann.readVersion()),
+          new FeedListener() {
+            @Override
+            public void onEvents(String group, List<Event> events) {}
+
+            @Override
+            public void onBatchEnd(ReadVersion version) {}
+
+            @Override
+            public void onEnd(QuorateException failure) {
+              end.complete(failure.code());
+            }
+          });
+
+      assertThat(end).succeedsWithin(PATIENCE).isEqualTo("PERMISSION_DENIED");
     }
   }
 

@@ -51,6 +51,10 @@ public final class ChangeFeed {
   /// The end of the last batch.
   private Map<String, GroupVersion> position;
 
+  /// The first batch also watches the unchanged groups, so that a missing right is reported at
+  /// once.
+  private boolean hasWatched;
+
   private ChangeFeed(
       Task task, Settings settings, Map<String, GroupVersion> after, Listener listener) {
     this.task = task;
@@ -107,20 +111,18 @@ public final class ChangeFeed {
 
   private void deliver(ReadVersionResponse version) {
     var next = GroupVersion.allOf(version);
-    if (next.equals(position)) {
-      task.after(settings.interval, this::nextBatch);
-      return;
-    }
+    boolean hasChanged = !next.equals(position);
     var parts = new ArrayList<Promise<Done>>();
     next.forEach((group, end) -> {
       var last = position.get(group);
-      if (!end.equals(last)) {
+      if (!end.equals(last) || !hasWatched) {
         parts.add(new Part(group, end.revision()).begin(last == null ? 0 : last.revision()));
       }
     });
     position = next;
+    hasWatched = true;
     Promise.all(parts)
-        .then(done -> listener.onBatchEnd(version))
+        .then(done -> hasChanged ? listener.onBatchEnd(version) : Promise.done())
         .whenEnded(() -> task.after(settings.interval, this::nextBatch));
   }
 
