@@ -379,10 +379,7 @@ class CutOverIT {
         Awaitility.await()
             .atMost(PATIENCE)
             .until(() ->
-                !move.cluster
-                    .command("status")
-                    .err()
-                    .contains("neither side may take writes", "quorate move cut-over"));
+                !move.cluster.command("status").err().contains("neither side may take writes"));
         // The write comes only after the cut-over has noticed the disarmed alarm, because the
         // cut-over could otherwise report the write instead of the alarm.
         move.etcdctl("put", "a", "1").success();

@@ -59,6 +59,11 @@ final class SummaryReport {
         changes.nodes().stream()
             .filter(node -> !node.isUp() && node.stage() != Changes.Stage.ADDED)
             .toList();
+    boolean isComplete =
+        down.isEmpty()
+            && summary.lackingReplica().isEmpty()
+            && changes.nodes().stream()
+                .noneMatch(node -> node.stage() == Changes.Stage.CATCHING_UP);
     long up = changes.nodes().stream().filter(Changes.Node::isUp).count();
     lines.add(
         "%s of %s up, %s%s"
@@ -66,7 +71,7 @@ final class SummaryReport {
                 up,
                 Text.counted(changes.nodes().size(), "node"),
                 Text.counted(changes.groupCount(), "group"),
-                down.isEmpty() && summary.lackingReplica().isEmpty() ? " with all replicas" : ""));
+                isComplete ? " with all replicas" : ""));
     down.forEach(node ->
         summary.node(node.member().nodeId()).ifPresent(state -> lines.add(describe(node, state))));
     addGroups("without a quorum: ", summary.withoutQuorum(), lines);

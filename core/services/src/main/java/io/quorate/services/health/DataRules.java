@@ -102,7 +102,9 @@ final class DataRules {
           "Delete %s that you do not need, or %s. quorate group measure %s shows what fills it."
               .formatted(group.hasTree() ? "znodes" : "keys", raise, name));
       if (!group.hasTree() && !settings.getFitsHistory()) {
-        steps.append(" After deletes, compact its history up to its newest revision.");
+        steps.append(
+            " Its history counts too, so compact that. After deletes, run quorate status again for"
+                + " the newest revision.");
         finding.addCommands(commandIn(name, "compact", Long.toString(group.getRevision())));
       }
     }
