@@ -16,6 +16,7 @@ import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.ClientCore;
+import io.quorate.client.core.CommitTurns;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.KeyValueCalls;
 import io.quorate.client.core.NumberedWrite;
@@ -29,6 +30,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt of a transaction in one group or several. It remembers its reads and buffers its
@@ -85,6 +87,11 @@ public final class BufferedTransaction {
   private final Map<String, Long> revisions = new TreeMap<>();
   private boolean hasWeakRead;
   private @Nullable Reservation reservation;
+
+  /// Null unless this attempt follows a conflict of one that wrote. It stays set after it has
+  /// ended.
+  private CommitTurns.@Nullable Retry turn;
+
   private CommitResponse answer = CommitResponse.getDefaultInstance();
 
   /// Begins a transaction that its program commits itself.
@@ -118,6 +125,24 @@ public final class BufferedTransaction {
 
   boolean hasWrites() {
     return allParts.values().stream().anyMatch(each -> !each.writes.isEmpty());
+  }
+
+  /// Waits until the client has room for a further attempt with the groups of an earlier one.
+  Promise<Done> awaitTurn(Task task, BufferedTransaction earlier) {
+    var coordinator = task.core().group(earlier.parts().firstKey());
+    return coordinator
+        .commits()
+        .awaitRetry(task)
+        .map(given -> {
+          turn = given;
+          return Done.DONE;
+        });
+  }
+
+  private void endTurn(boolean wentWell) {
+    if (turn != null) {
+      turn.end(wentWell);
+    }
   }
 
   private Task limited(Task task) {
@@ -198,6 +223,7 @@ public final class BufferedTransaction {
   /// Releases the reserved keys of a transaction that was not committed. If that fails, the cluster
   /// releases them after two seconds.
   public Promise<Done> release(Task task) {
+    endTurn(true);
     var held = reservation;
     reservation = null;
     if (held == null) {
@@ -271,17 +297,20 @@ public final class BufferedTransaction {
     }
     var parts = parts();
     var task = limited(caller).inGroup(parts.firstKey());
-    if (reservation != null) {
-      return commitReserved(task, reservation);
-    }
-    return task.group()
-        .commits()
-        .run(
-            task,
-            () ->
-                parts.size() > 1
-                    ? commitAcross(task)
-                    : commitWithin(task, parts.firstEntry().getValue()));
+    var held = reservation;
+    Supplier<Promise<Boolean>> commit =
+        () -> {
+          if (held != null) {
+            return commitReserved(task, held);
+          }
+          return parts.size() > 1
+              ? commitAcross(task)
+              : commitWithin(task, parts.firstEntry().getValue());
+        };
+    var turns = task.group().commits();
+    var result = turn == null ? turns.run(task, commit) : turns.runAtOnce(task, commit);
+    result.handle(this::endTurn, why -> endTurn(true));
+    return result;
   }
 
   /// Commits a transaction within one group. It is sent as an ordinary transaction of etcd's API if
@@ -327,8 +356,7 @@ public final class BufferedTransaction {
   }
 
   /// Commits a transaction that has reserved keys. The commit also releases them, so it needs a
-  /// part for each group with a reservation. It waits for no turn, because others wait for its
-  /// keys.
+  /// part for each group with a reservation.
   private Promise<Boolean> commitReserved(Task task, Reservation held) {
     var all = parts();
     held.groups.forEach(group -> all.putIfAbsent(group, new BufferedPart(null)));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | the first | is sequential, so the nearest replica answers |
 /// | after one that wrote nothing | is at a read version of the groups so far, and needs no confirmation |
-/// | after one that wrote | is linearizable. After three conflicts, the keys are reserved first |
+/// | after one that wrote | is linearizable, and waits for its [turn][CommitTurns]. After three conflicts, the keys are reserved first |
 public final class TransactionRetries {
   private static final long MAX_PAUSE = 100 * Loop.MILLISECOND;
 
@@ -100,9 +100,13 @@ public final class TransactionRetries {
 
   private Promise<BufferedTransaction> withNewestReads(Task task, BufferedTransaction failed) {
     var next = attempt(ReadLevel.LINEARIZABLE, Collections.emptyMap());
-    return conflicts >= CONFLICTS_BEFORE_RESERVATION && failed.hasWrites()
-        ? next.reserve(task, failed).map(done -> next)
-        : Promise.of(next);
+    if (!failed.hasWrites()) {
+      return Promise.of(next);
+    }
+    return next.awaitTurn(task, failed)
+        .then(done ->
+            conflicts >= CONFLICTS_BEFORE_RESERVATION ? next.reserve(task, failed) : Promise.done())
+        .map(done -> next);
   }
 
   /// The error to report instead of a call's timeout; empty if no attempt has met a conflict.
