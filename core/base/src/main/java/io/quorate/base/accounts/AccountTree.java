@@ -29,7 +29,8 @@ public final class AccountTree {
 
   private static final int LANES_PER_WAKE = 256;
 
-  /// A call that gets this much memory at once shows that the memory is not stalled.
+  /// A call that needs this much memory at once counts as large. If it gets it, the memory is not
+  /// stalled.
   private static final long LARGE_BYTES = 64 << 10;
 
   /// The clock, the timers and the log of the node.
@@ -197,13 +198,14 @@ public final class AccountTree {
   }
 
   /// What is not in memory yet leaves a thirty-second free for what cannot wait: events, and the
-  /// responses of writes.
+  /// responses of writes. Only a large amount also leaves room for the first call in the queue,
+  /// because a large call may wait long, and small ones hardly delay it.
   private boolean fits(Charge charge, Need need, long more, long held) {
     if (need == Need.PRESENT) {
       return fits(charge, more, held, 0, 0);
     }
-    return fits(
-        charge, more, held, workingLimit / 32 + queue.promisedBytes(), marginOf(charge, need));
+    long spared = workingLimit / 32 + (more >= LARGE_BYTES ? queue.promisedBytes() : 0);
+    return fits(charge, more, held, spared, marginOf(charge, need));
   }
 
   /// While memory is short, a connection's responses may take only half of its share, so that its

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The calls that wait for memory.
 ///
 /// The account that holds least is served first, and the calls of one connection keep their order.
-/// The first call that does not fit keeps the room that it needs from all later ones, so that small
-/// calls cannot starve a large one.
+/// The first call that does not fit keeps the room that it needs from all later ones but the
+/// smallest, so that a stream of medium calls cannot starve a large one.
 ///
 /// The queue turns a call away in two cases: the waiting calls have filled their part of the limit
 /// and its account has more than its share of them, or no room will come because the memory has

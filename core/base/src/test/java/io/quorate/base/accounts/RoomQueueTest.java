@@ -87,6 +87,17 @@ class RoomQueueTest {
   }
 
   @Test
+  void smallResponseDoesNotWaitBehindALargeOne() {
+    var reader = new Caller("a");
+    reader.hold(30 * MIB);
+    reader.await("list", Need.RESPONSE, 20 * MIB, 0);
+    ports.run(SOON);
+
+    assertThat(reader.hold(0).takeRoom(Need.RESPONSE, 10_000)).isTrue();
+    assertThat(reader.hold(0).takeRoom(Need.RESPONSE, MIB)).isFalse();
+  }
+
+  @Test
   void requestThatIsInMemoryGoesBeforeThoseThatAreHeldBack() {
     var loader = new Caller("a");
     var running = loader.hold(43 * MIB);
