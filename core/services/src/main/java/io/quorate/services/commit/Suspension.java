@@ -82,7 +82,11 @@ public final class Suspension {
   }
 
   private void onOutcome(Outcome outcome) {
-    if (!(outcome instanceof Outcome.Done)) {
+    if (!(outcome instanceof Outcome.Done) && !isOver && reply.isCancelled()) {
+      // A late suspension would block the next attempt of the client.
+      isOver = true;
+      reply.fail(Failure.TRANSACTIONS_LEFT);
+    } else if (!(outcome instanceof Outcome.Done)) {
       hasDecisionsLeft |= outcome.equals(new Outcome.Failed(Failure.TRANSACTIONS_LEFT));
       node.after(RETRY_NANOS, this::suspend);
     } else if (!isOver) {

@@ -221,7 +221,8 @@ public final class GroupService {
         TransactionCommands.Deletion.CODEC.encode(deletion));
   }
 
-  /// Waits until no transaction across groups needs the group, and closes it for further ones.
+  /// Waits until no transaction across groups needs the group, and closes it for further ones. The
+  /// wait ends if the client has gone, because a late suspension would block its next deletion.
   private void endTransactions(
       Caller caller,
       ServedGroup deleted,
@@ -237,6 +238,7 @@ public final class GroupService {
               if (outcome instanceof Outcome.Done) {
                 then.run();
               } else if (!outcome.equals(new Outcome.Failed(Failure.POLICY_CHANGED))
+                  && !reply.isCancelled()
                   && now - since < served.group().timeoutNanos()) {
                 served
                     .node()

@@ -1,4 +1,6 @@
 package io.quorate.simulation.scenarios.transactions;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,10 +64,8 @@ class DeletedCoordinatorTest extends TransactionScenario {
     assertNothingLeft();
   }
 
-  /// The node that has suspended the group stops before it proposes the deletion.
-  @Test
-  void transactionsResumeOnlyWhenTheDeletionCanNoLongerTakeEffect() {
-    var admin = openAdminSession();
+  /// Acts as a node that has suspended the group, and stops before it proposes the deletion.
+  private void suspendFor(SessionId admin) {
     var deletion =
         new TransactionCommands.Deletion(
             new TransactionId(Node.DEFAULT_GROUP, admin.number(), 1), false);
@@ -75,6 +75,26 @@ class DeletedCoordinatorTest extends TransactionScenario {
                 TransactionCommands.SUSPEND_FOR_DELETION,
                 TransactionCommands.Deletion.CODEC.encode(deletion))
             .encode());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletionStopsWaitingWhenItsClientHasGone(boolean isForced) {
+    suspendFor(openAdminSession());
+    world.run(5 * SECOND);
+    var waiting = deleteIn(openAdminSession(), isForced);
+    world.run(SECOND / 2);
+
+    waiting.cancel();
+    world.run(5 * SECOND);
+
+    assertThat(commits()).isTrue();
+  }
+
+  @Test
+  void transactionsResumeOnlyWhenTheDeletionCanNoLongerTakeEffect() {
+    var admin = openAdminSession();
+    suspendFor(admin);
     assertThat(commits()).isFalse();
 
     world.run(10 * SECOND);
