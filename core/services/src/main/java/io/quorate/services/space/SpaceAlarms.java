@@ -9,7 +9,8 @@ import io.quorate.store.etcd.request.Request;
 import java.util.function.LongSupplier;
 
 /// Disarms the alarm `NOSPACE` of a group that has room again. An alarm that a client has raised
-/// stays, because that client wants to stop the writes.
+/// stays, because that client wants to stop the writes. After a restart, the origin of an alarm is
+/// unknown. It then counts as a node's only if the group is seen to be full.
 ///
 /// Each node disarms its own alarm, because the sizes of the replicas differ. The leader also
 /// disarms the alarms of nodes that are down or have no replica any more.
@@ -37,11 +38,23 @@ final class SpaceAlarms {
   }
 
   void addTo(GroupTasks tasks) {
+    tasks.whenever(
+        () -> !stored.store().alarms().hasSpace(),
+        done -> {
+          if (!hasRoom()) {
+            stored.store().alarms().attributeToNodes();
+          }
+          done.after(INTERVAL_NANOS);
+        });
     tasks.every(INTERVAL_NANOS, () -> !stored.store().alarms().hasSpace(), this::check);
   }
 
+  private boolean hasRoom() {
+    return Quota.hasRoom(stored.store().disk().bytesInUse(), limitBytes.getAsLong());
+  }
+
   private void check() {
-    if (isOn && Quota.hasRoom(stored.store().disk().bytesInUse(), limitBytes.getAsLong())) {
+    if (isOn && hasRoom()) {
       stored.store().alarms().raised().stream().filter(this::isToDisarm).forEach(this::disarm);
     }
   }
@@ -53,7 +66,7 @@ final class SpaceAlarms {
             || group.replica().era().members().stream()
                 .noneMatch(each -> each.node() == alarm.node());
     return alarm.type() == Alarm.NO_SPACE
-        && !stored.store().alarms().isOfClient(alarm)
+        && stored.store().alarms().originOf(alarm) == Alarms.Origin.NODE
         && (alarm.node() == stored.node().id() || (group.isLeader() && isAbsent));
   }
 

@@ -18,6 +18,8 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.Retention;
 import java.util.ArrayList;
@@ -175,6 +177,30 @@ class FittingHistoryTest {
     call("etcdserverpb.Maintenance/Alarm", List.of(raise.build()));
     scenario.world.run(5 * SECOND);
     assertThat(put("status", 1)).isEqualTo(NO_SPACE);
+
+    restartAll();
+    assertThat(put("status", 1)).isEqualTo(NO_SPACE);
+  }
+
+  @Test
+  void alarmOfAFullGroupStillEndsAfterARestart() {
+    assertThat(write(false)).isEqualTo(NO_SPACE);
+    restartAll();
+
+    delete("key 1000", "key 1050");
+    scenario.world.run(5 * SECOND);
+    assertThat(put("status", 1_000)).isEqualTo(DONE);
+  }
+
+  /// Flushes first, so that the nodes do not apply the alarm's command again.
+  private void restartAll() {
+    scenario.world.hosts().forEach(host -> host.onLoop(scenario.store(host)::flush));
+    scenario.world.run(5 * SECOND);
+    scenario.world.hosts().forEach(host -> host.crash(SimulatedDisk.Loss.NOTHING));
+    scenario.world.hosts().forEach(SimulatedHost::start);
+    scenario.world.run(5 * SECOND);
+    scenario.serve();
+    scenario.world.run(5 * SECOND);
   }
 
   @Test

@@ -1,6 +1,4 @@
 package io.quorate.simulation.scenarios.transactions;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +16,8 @@ import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.TransactionId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The group `a`, which coordinates transactions, is deleted.
 class DeletedCoordinatorTest extends TransactionScenario {
@@ -85,7 +85,7 @@ class DeletedCoordinatorTest extends TransactionScenario {
     var waiting = deleteIn(openAdminSession(), isForced);
     world.run(SECOND / 2);
 
-    waiting.cancel();
+    waiting.abandon();
     world.run(5 * SECOND);
 
     assertThat(commits()).isTrue();

@@ -17,6 +17,7 @@ import io.quorate.store.storage.memtable.RecordType;
 import io.quorate.store.storage.mvcc.MetaKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,14 @@ public final class Alarms implements Subject.Digested {
   private static final RecordType<Boolean> RECORDS =
       RecordType.of(MetaKey.ALARM, Codec.of((_, _) -> {}, _ -> true));
 
+  /// Who has raised an alarm.
+  public enum Origin {
+    CLIENT,
+    NODE,
+    /// The alarm was raised before this replica opened its store.
+    UNKNOWN
+  }
+
   /// Checks whether a node belongs to the cluster.
   public interface Nodes {
     boolean contains(long node);
@@ -41,8 +50,8 @@ public final class Alarms implements Subject.Digested {
   private final ApplyContext context;
   private final TreeSet<Alarm> raised;
 
-  /// The active alarms that a client has raised. They are not stored, so no command may use them.
-  private final TreeSet<Alarm> ofClients = new TreeSet<>();
+  /// The origins of the active alarms. They are not stored, so no command may use them.
+  private final TreeMap<Alarm, Origin> origins = new TreeMap<>();
 
   private Alarms(ApplyContext context) {
     this.context = context;
@@ -67,9 +76,15 @@ public final class Alarms implements Subject.Digested {
     return List.copyOf(raised);
   }
 
-  /// Whether this replica has seen a client raise the alarm since its store was opened.
-  public boolean isOfClient(Alarm alarm) {
-    return ofClients.contains(alarm);
+  public Origin originOf(Alarm alarm) {
+    return origins.getOrDefault(alarm, Origin.UNKNOWN);
+  }
+
+  /// Lets the active alarms `NOSPACE` of unknown origin count as raised by a node.
+  public void attributeToNodes() {
+    raised.stream()
+        .filter(alarm -> alarm.type() == Alarm.NO_SPACE)
+        .forEach(alarm -> origins.putIfAbsent(alarm, Origin.NODE));
   }
 
   private boolean isRaised(long type) {
@@ -117,14 +132,15 @@ public final class Alarms implements Subject.Digested {
         return new Outcome.Failed(Failure.TOO_MANY_ALARMS);
       }
       raised.add(alarm);
-      if (!context.command().authority().isOfNode()) {
-        ofClients.add(alarm);
-      }
+      origins.put(alarm, Origin.NODE);
       put(context.memtable(), alarm, true);
     } else if (isReported && !raises) {
       raised.remove(alarm);
-      ofClients.remove(alarm);
+      origins.remove(alarm);
       put(context.memtable(), alarm, false);
+    }
+    if (raises && !context.command().authority().isOfNode()) {
+      origins.put(alarm, Origin.CLIENT);
     }
     return new Outcome.Done(
         context.revision(), Alarm.response(isReported ? List.of(alarm) : List.of()));
