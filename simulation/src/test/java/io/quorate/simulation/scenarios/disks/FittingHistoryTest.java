@@ -192,9 +192,11 @@ class FittingHistoryTest {
     assertThat(put("status", 1_000)).isEqualTo(DONE);
   }
 
-  /// Flushes first, so that the nodes do not apply the alarm's command again.
+  /// Makes the stores durable first, so that the nodes do not apply the alarm's command again.
   private void restartAll() {
-    scenario.world.hosts().forEach(host -> host.onLoop(scenario.store(host)::flush));
+    for (var host : scenario.world.hosts()) {
+      host.onLoop(() -> scenario.store(host).makeDurable(() -> {}));
+    }
     scenario.world.run(5 * SECOND);
     scenario.world.hosts().forEach(host -> host.crash(SimulatedDisk.Loss.NOTHING));
     scenario.world.hosts().forEach(SimulatedHost::start);
