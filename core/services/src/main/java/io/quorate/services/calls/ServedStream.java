@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.Prices;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallSummary;
@@ -499,6 +500,11 @@ final class ServedStream extends Call implements StreamRpc.Requests {
     public boolean isReady() {
       isServiceHeld |= isAskingGuard;
       return isAllowedNow() && client.isReady() && hasRoom();
+    }
+
+    @Override
+    public Charge charge() {
+      return ServedStream.this.charge();
     }
 
     /// Whether the caller's memory account has room for further responses. If not, the stream
