@@ -126,8 +126,12 @@ final class StoreMetrics {
 
   private void applied(NodeMetrics.Histograms histograms) {
     CommandCounts.Visitor add =
-        (type, success, times) ->
+        (type, success, times) -> {
+          // Most kinds of command never occur, and each histogram has over twenty series.
+          if (times.count() > 0) {
             histograms.add(times, "v3", type.label(), Boolean.toString(success));
+          }
+        };
     measured.commands().ifPresent(commands -> commands.forEachKind(add));
   }
 
