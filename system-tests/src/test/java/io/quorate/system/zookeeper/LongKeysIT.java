@@ -35,8 +35,14 @@ class LongKeysIT {
           .untilAsserted(() ->
               assertThatThrownBy(() -> node.put("long/" + LONG, ""))
                   .hasMessageContaining("no memory for more keys"));
+      // The other group still gets a share, and no more.
+      tree.create("/b" + LONG, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
       assertThatThrownBy(
-              () -> tree.create("/b" + LONG, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+              () -> {
+                for (int i = 0; i < 20; i++) {
+                  tree.create("/b" + i + LONG, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                }
+              })
           .isInstanceOf(KeeperException.class);
       assertThat(tree.create("/c", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
           .isEqualTo("/c");
