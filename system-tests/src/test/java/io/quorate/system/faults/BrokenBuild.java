@@ -18,13 +18,11 @@ enum BrokenBuild {
       "addReads(SeenRange.keysOf(prepared.part().reads()), by.id());"),
 
   /// A read version, and so a batch of a feed, may fall between the groups of a transaction.
-  NO_CHECK_OF_PREPARES(
-      "core/services/src/main/java/io/quorate/services/cut/LocalCutPart.java",
-      """
-          if (group.store().transactions().hasPreparedWrites()) {
-            return new Report(State.PREPARED, revision);
-          }
-      """),
+  NO_CONFIRMATION(
+      "core/services/src/main/java/io/quorate/services/cut/RevisionCut.java",
+      "isQuiet(noted, now)",
+      "true"),
+
   /// A replica applies its entries at once, although the group has local reads.
   NO_DELAY(
       "core/replica/src/main/java/io/quorate/replica/apply/ApplyDelay.java",
@@ -32,8 +30,14 @@ enum BrokenBuild {
 
   private final String file;
   private final String removed;
+  private final String replacement;
 
   BrokenBuild(String file, String removed) {
+    this(file, removed, "");
+  }
+
+  BrokenBuild(String file, String removed, String replacement) {
+    this.replacement = replacement;
     this.file = file;
     this.removed = removed;
   }
@@ -42,7 +46,7 @@ enum BrokenBuild {
   String source() throws IOException {
     var source = Files.readString(Built.ROOT.resolve(file));
     assertThat(source).as("the source for %s", this).containsOnlyOnce(removed);
-    return source.replace(removed, "");
+    return source.replace(removed, replacement);
   }
 
   /// Compiles the changed class, and lets these nodes run with it from their next start.

@@ -52,7 +52,7 @@ class TransactionJudgeIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"NO_SHARED_LOCKS", "NO_CHECK_OF_PREPARES"})
+  @EnumSource(names = {"NO_SHARED_LOCKS", "NO_CONFIRMATION"})
   void brokenBuildIsWrong(BrokenBuild build) throws Exception {
     try (var cluster = Cluster.of(3, "judge-transactions-" + build, Suite.DEFAULT_TIMEOUT)) {
       build.install(cluster, 1, 2, 3);
