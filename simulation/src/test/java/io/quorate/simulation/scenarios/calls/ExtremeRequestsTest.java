@@ -28,6 +28,7 @@ import io.quorate.api.connection.Headers;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
+import io.quorate.api.quorate.OpenAdminSessionRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.base.Bytes;
@@ -96,6 +97,9 @@ class ExtremeRequestsTest {
           "MemberPromote",
           "Replace",
           "Drain");
+
+  /// The changes of these services are numbered in an admin session of `default`.
+  private static final Set<String> ADMIN_SERVICES = Set.of("Auth", "Cluster", "Groups", "Members");
 
   /// A request that takes longer has made a node loop forever.
   private static final Duration HANG = Duration.ofMinutes(1);
@@ -202,16 +206,21 @@ class ExtremeRequestsTest {
           .getRevision();
     }
 
-    private ExtremeRequest.Context context() {
+    private ExtremeRequest.Context context(boolean isOfAdmin) {
       succeed(
           "etcdserverpb.Lease/LeaseGrant",
           LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(60),
           Empty.parser());
       var opened =
-          succeed(
-              "quorate.v1.Sessions/Open",
-              OpenSessionRequest.newBuilder().setLeaseId(LEASE),
-              OpenSessionResponse.parser());
+          isOfAdmin
+              ? succeed(
+                  "quorate.v1.Sessions/OpenAdmin",
+                  OpenAdminSessionRequest.newBuilder().setTtl(60),
+                  OpenSessionResponse.parser())
+              : succeed(
+                  "quorate.v1.Sessions/Open",
+                  OpenSessionRequest.newBuilder().setLeaseId(LEASE),
+                  OpenSessionResponse.parser());
       put(ExtremeRequest.EARLIER_KEY, LEASE);
       return new ExtremeRequest.Context(
           group, LEASE, opened.getSession(), put(ExtremeRequest.KEY, LEASE));
@@ -236,11 +245,15 @@ class ExtremeRequestsTest {
     Answer check(MethodDescriptor method, List<Change> changes) {
       // The session of a transaction across groups must belong to the first group.
       boolean isAcrossGroups = method.getService().getName().equals("Transactions");
-      group = isAcrossGroups || random.nextBoolean() ? GroupEntry.DEFAULT : ExtremeRequest.GROUP;
+      boolean isOfAdmin =
+          ADMIN_SERVICES.contains(method.getService().getName())
+              || method.getName().equals("SettleAdmin");
+      boolean isInDefault = isAcrossGroups || isOfAdmin || random.nextBoolean();
+      group = isInDefault ? GroupEntry.DEFAULT : ExtremeRequest.GROUP;
       if (method.getService().getName().equals("Auth") && !method.getName().endsWith("Add")) {
         addUserAndRole();
       }
-      var request = new ExtremeRequest(method.getInputType(), context());
+      var request = new ExtremeRequest(method.getInputType(), context(isOfAdmin));
       changes.forEach(change -> change.action().accept(request));
       var answer = new Answer();
       request
