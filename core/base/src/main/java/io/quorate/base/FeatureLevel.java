@@ -101,7 +101,9 @@ public enum FeatureLevel {
 
   /// From this level on, a transaction may add to numbers and delete ranges, and a notice may pause
   /// a single group for a read version.
-  READ_VERSIONS(30);
+  READ_VERSIONS(30),
+  /// From this level on, the groups of a transaction vote in parallel, and their votes decide it.
+  VOTES(31);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -26,6 +26,7 @@ import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.commit.TransactionResolver;
 import io.quorate.services.commit.TransactionService;
 import io.quorate.services.commit.UnfinishedTransactions;
+import io.quorate.services.commit.VoteExpiry;
 import io.quorate.services.contention.LockWaits;
 import io.quorate.services.cut.CutServer;
 import io.quorate.services.cut.ReadVersionService;
@@ -431,6 +432,7 @@ public final class ServiceWiring {
           .addTo(tasks, settings.corruptionCheckNanos());
     }
     new TransactionResolver(node, participants, services).addTo(tasks);
+    new VoteExpiry(services).addTo(tasks);
     new DeletionResolver(node, services, ofDefault.store()).addTo(tasks);
     new SessionExpiry(services).addTo(tasks);
   }

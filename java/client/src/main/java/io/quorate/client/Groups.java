@@ -158,15 +158,18 @@ public final class Groups {
     calls.change(GroupsGrpc.getDeleteMethod(), request);
   }
 
-  /// Deletes a group even if it has lost its quorum. The other groups first get each commit that it
-  /// or one of its surviving replicas knows. Its other unfinished transactions are aborted. Refused
-  /// with `FAILED_PRECONDITION` if a group that needs such a commit has no quorum either.
+  /// Deletes a group even if it has lost its quorum. The other groups keep each commit that they,
+  /// it or one of its surviving replicas know. Its other unfinished transactions are aborted.
   ///
   /// The call waits 15 seconds longer than other calls.
-  public void deleteByForce(String name) {
+  ///
+  /// @return the ids of the aborted transactions for which a client may have got an [early
+  ///   answer][QuorateClient#committingEarly]
+  public List<String> deleteByForce(String name) {
     var request = DeleteGroupRequest.newBuilder().setName(name).setForce(true).build();
-    calls.change(
-        GroupsGrpc.getDeleteMethod(), request, SETTLING_TIMEOUT.toNanos(), Call.Kind.WRITE);
+    return calls
+        .change(GroupsGrpc.getDeleteMethod(), request, SETTLING_TIMEOUT.toNanos(), Call.Kind.WRITE)
+        .getDroppedTransactionsList();
   }
 
   /// Changes the protocol of a running group, and waits until the group uses it. Watches, leases,

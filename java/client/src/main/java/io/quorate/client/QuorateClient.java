@@ -112,6 +112,16 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return with(calls.view().writingOnce(false));
   }
 
+  /// Returns a client whose transactions across groups return one round trip sooner, when all
+  /// groups have voted. It shares the connections of this one. The transaction is then durable.
+  /// Each linearizable read of its keys sees it, and so do this client's sequential reads.
+  ///
+  /// Its [revisions][SoftwareTransaction#revisions] are not known yet. So a watcher may see a later
+  /// write of another key before it, and a read at a revision that was just returned may miss it.
+  public QuorateClient committingEarly() {
+    return with(calls.view().committingEarly());
+  }
+
   /// Returns a client that calls only one of the addresses, and shares the connections of this one.
   ///
   /// @param number the index of the address in [#addresses()]

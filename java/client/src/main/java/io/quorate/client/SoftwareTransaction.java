@@ -289,8 +289,9 @@ public final class SoftwareTransaction {
   }
 
   /// Returns the revision of the commit in each group that the transaction has written, by the name
-  /// of the group. It is empty until the transaction has committed. If the commit's first answer
-  /// was lost, a revision may be a later one.
+  /// of the group. It is empty until the transaction has committed, and after an [early
+  /// answer][QuorateClient#committingEarly]. If the commit's first answer was lost, a revision may
+  /// be a later one.
   public Map<String, Long> revisions() {
     return buffer.revisions();
   }

@@ -10,7 +10,7 @@ import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.CommandType;
-import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.VoteCommands;
 import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.lease.LeaseExpiry;
@@ -89,7 +89,7 @@ final class EntryFormatter {
               DirectoryCommands.CHANGE_PLAN)
           .contains(type);
     }
-    return type != LeaseCommands.EXPIRE && type != TransactionCommands.FINISH;
+    return type != LeaseCommands.EXPIRE && type != VoteCommands.END;
   }
 
   private String of(Command command, Predicate<String> isEarlier) {
@@ -98,20 +98,9 @@ final class EntryFormatter {
       case KeyCommands.KeyWrite(Request.Txn txn) -> of(txn);
       case Request.LeaseGrant grant -> "lease %s s".formatted(grant.ttlSeconds());
       case LeaseExpiry _ -> "lease expires";
-      case TransactionCommands.Prepare prepare -> {
-        prepared.add(List.of(prepare.id().session(), prepare.id().number()));
-        yield "prepare T" + prepare.id().number();
-      }
-      case TransactionCommands.Decide _ -> "decide T" + command.sequence();
-      case TransactionCommands.Finish finish ->
-          (finish.position() == 0 ? "abort T" : "commit T") + finish.id().number();
-      // If the coordinator is asked for the outcome of a transaction that it has not decided yet,
-      // it aborts the transaction.
-      case Bytes _
-          when command.type() == SessionCommands.SETTLE
-              && prepared.contains(List.of(command.session(), command.sequence())) ->
-          (isEarlier.test("decide T" + command.sequence()) ? "look up T" : "abort T")
-              + command.sequence();
+      case VoteCommands.Vote vote -> "vote T" + vote.ballot().attempt().id().number();
+      case VoteCommands.End end ->
+          (end.commits() ? "commit T" : "abort T") + end.attempt().id().number();
       case null, default -> of(command.type());
     };
   }

@@ -156,9 +156,9 @@ public final class GroupCommand extends CommandGroup {
     @Option(
         names = "--force",
         description =
-            "Delete it even if it has lost its quorum. The other groups first get each commit that"
-                + " it or a surviving replica knows. Its other unfinished transactions are"
-                + " aborted.")
+            "Delete it even if it has lost its quorum. The other groups keep each commit that"
+                + " they, it or a surviving replica know. Its other unfinished transactions are"
+                + " aborted, and named if a client may have got an early answer.")
     boolean isForced;
 
     @Override
@@ -166,7 +166,10 @@ public final class GroupCommand extends CommandGroup {
       requireName(name);
       try (var client = cluster.connectToAllGroups()) {
         if (isForced) {
-          client.groups().deleteByForce(name);
+          for (var id : client.groups().deleteByForce(name)) {
+            output.note(
+                "dropped transaction %s, whose outcome only the lost group knew".formatted(id));
+          }
         } else {
           delete(client);
         }

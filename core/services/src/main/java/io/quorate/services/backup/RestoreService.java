@@ -257,7 +257,9 @@ public final class RestoreService {
       then.run();
     } else {
       var suspend = Command.ofNumber(TransactionCommands.SUSPEND, restored);
-      new Suspension(served.node(), participants, replaced.number(), suspend, reply, then).begin();
+      new Suspension(
+              served.node(), participants, replaced.number(), suspend, reply, _ -> then.run())
+          .begin();
     }
   }
 

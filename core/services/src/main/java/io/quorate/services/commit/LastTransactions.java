@@ -1,6 +1,7 @@
 package io.quorate.services.commit;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
 import io.quorate.node.requests.Countdown;
 import io.quorate.services.forwarding.Forwarder;
@@ -8,6 +9,7 @@ import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.RpcError;
+import io.quorate.store.etcd.commit.Ballot;
 import io.quorate.store.etcd.commit.TransactionRecord.Committed;
 import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
 import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// knows them, before a recovery deletes that group. After the deletion, the group's decisions and
 /// prepares would be void.
 ///
-/// Each step only follows a coordinator's decision, so it does no harm if the group gets its quorum
+/// Each step follows only what groups have applied, so it does no harm if the group gets its quorum
 /// back.
 public final class LastTransactions {
   /// The remaining replicas of another group that has no quorum.
@@ -67,11 +69,17 @@ public final class LastTransactions {
       Transactions transactions, Consumer<List<Request.Txn>> then, Consumer<RpcError> failed) {
     var steps = new ArrayList<Consumer<Runnable>>();
     for (var decision : transactions.decisions()) {
-      decision.participants().forEach(each -> steps.add(done -> deliver(decision, each, done)));
+      if (decision.isByVotes()) {
+        steps.add(done -> passToDefault(decision, done));
+      } else {
+        decision.participants().forEach(each -> steps.add(done -> deliver(decision, each, done)));
+      }
     }
     for (var held : transactions.holding()) {
       if (held instanceof Prepared prepared) {
-        steps.add(done -> settle(prepared, done));
+        var ballot = prepared.ballot();
+        steps.add(
+            ballot == null ? done -> settle(prepared, done) : done -> poll(prepared, ballot, done));
       }
     }
     Countdown.forAll(
@@ -86,10 +94,39 @@ public final class LastTransactions {
         });
   }
 
-  /// Delivers a commit decision to a participant. The delivery fails if the participant has no
-  /// quorum either, because the participant needs the decision for its own recovery and must be
-  /// recovered first. A coordinator's name sorts before the names of its participants, so two
-  /// groups never wait for each other.
+  /// Has `default` keep a commit for the groups that have not applied it, which may have no quorum
+  /// either.
+  private void passToDefault(Committed decision, Runnable done) {
+    int number = Node.DEFAULT_GROUP;
+    participants.propose(number, decision.commandFor(number).encode(), step(number, _ -> {}, done));
+  }
+
+  /// Keeps the writes of a yes if the attempt has committed, or can be committed now. Otherwise the
+  /// other groups abort it, once this group is deleted.
+  private void poll(Prepared prepared, Ballot ballot, Runnable done) {
+    Resolution.find(
+        participants,
+        ballot,
+        number -> {
+          var survivors = lost.apply(number);
+          return survivors == null ? null : participantsOf(number, survivors);
+        },
+        result -> {
+          if (result.commits()) {
+            committed.put(prepared.id(), prepared.part().writes());
+          }
+          if (result.silent() == 0) {
+            done.run();
+          } else {
+            onSilence(result.silent(), done);
+          }
+        });
+  }
+
+  /// Delivers the decision of a two-phase commit to a participant. The delivery fails if the
+  /// participant has no quorum either, because the participant needs the decision for its own
+  /// recovery and must be recovered first. A coordinator's name sorts before the names of its
+  /// participants, so two groups never wait for each other.
   private void deliver(Committed decision, PreparedGroup prepared, Runnable done) {
     int number = prepared.group();
     if (lost.apply(number) != null) {
@@ -109,8 +146,8 @@ public final class LastTransactions {
                 participant, decision.id(), prepared.position(), step(number, _ -> {}, done)));
   }
 
-  /// Learns the decision on a prepared transaction. If the coordinator has no quorum, a decision
-  /// counts only if one of its survivors knows it.
+  /// Learns the decision on a two-phase commit. If the coordinator has no quorum, a decision counts
+  /// only if one of its survivors knows it.
   private void settle(Prepared prepared, Runnable done) {
     var id = prepared.id();
     int number = id.coordinator();

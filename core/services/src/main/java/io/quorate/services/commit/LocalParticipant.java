@@ -2,6 +2,7 @@ package io.quorate.services.commit;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.contention.Hold;
@@ -12,13 +13,13 @@ import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
-import io.quorate.store.etcd.commit.TransactionRecord.Reserved;
+import io.quorate.store.etcd.commit.Verdict;
+import io.quorate.store.etcd.commit.Votes;
 import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import io.quorate.store.storage.mvcc.KeySet;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -64,6 +65,14 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
       case Step.AwaitClaims(var keys) ->
           Hold.afterAll(
               group.notices().beforeLocking(() -> keys), () -> call.onResult(done(Bytes.EMPTY)));
+      case Step.AwaitLocks(var id, var part) ->
+          Hold.afterAll(
+              hasVotedYes(id) ? List.of() : group.notices().beforeLocking(() -> Footprint.of(part)),
+              () -> group.locks().awaitUnlocked(id, part, () -> call.onResult(done(Bytes.EMPTY))));
+      case Step.RecallVote(var attempt) -> {
+        var verdict = group.store().subject(Votes.class).verdictOn(attempt);
+        call.onResult(done(verdict == null ? Bytes.EMPTY : Verdict.CODEC.encode(verdict)));
+      }
       case Step.Confirm(var reads) -> group.afterBarrier(call, () -> confirm(reads, call));
       case Step.Explain(var id, var part) -> explain(id, part, call);
       case Step.Settle settle -> settle(settle, call);
@@ -85,7 +94,7 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
 
   @Override
   public void inspect(
-      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
+      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Inspected> then) {
     Runnable inspect = () -> inspectAdmitted(id, part, reply, then);
     group
         .availability()
@@ -94,26 +103,35 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
   }
 
   private void inspectAdmitted(
-      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
+      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Inspected> then) {
     if (group.store().transactions().isFull()
         || !group.mayGrow(ReplicatedMemory.Kind.TRANSACTIONS)) {
       reply.fail(Failure.TOO_MANY_TRANSACTIONS);
     } else {
-      then.accept(holds(id, part));
+      then.accept(
+          new Step.Inspected(holds(id, part), canVote() ? group.group().replica().applied() : 0));
     }
   }
 
+  private boolean canVote() {
+    return FeatureLevel.VOTES.isReachedAt(group.store().featureLevel());
+  }
+
+  private boolean hasVotedYes(TransactionId id) {
+    return group.store().transactions().hasVotedYes(id);
+  }
+
   private Step.Holds holds(TransactionId id, TransactionPart part) {
-    var held = group.store().transactions().holding(id);
-    if (held == null) {
-      return group.notices().beforeLocking(() -> Footprint.of(part)).isEmpty()
+    var transactions = group.store().transactions();
+    if (transactions.holding(id) == null) {
+      boolean isLocked = canVote() && transactions.lockOn(id, part) != null;
+      return !isLocked && group.notices().beforeLocking(() -> Footprint.of(part)).isEmpty()
           ? Step.Holds.NOTHING
           : Step.Holds.NOTHING_BESIDE_CLAIMS;
+    } else if (hasVotedYes(id)) {
+      return Step.Holds.EARLIER_ATTEMPT;
     }
-    return held instanceof Reserved reserved
-            && Footprint.of(part).isCoveredBy(new KeySet(reserved.ranges()))
-        ? Step.Holds.RESERVATION
-        : Step.Holds.SOME_LOCKS;
+    return transactions.hasReserved(id, part) ? Step.Holds.RESERVATION : Step.Holds.SOME_LOCKS;
   }
 
   private void confirm(List<SeenRange> reads, Callback<Outcome> call) {
@@ -170,8 +188,8 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
         Caller.NODE, group, step.id(), step.acknowledged(), Callback.of(then, call::onFailure));
   }
 
-  /// Reports which of the given prepares this group still holds, so that the coordinator learns
-  /// which of its decisions the group has applied. A participant forgets a transaction when the
+  /// Reports which of the given prepares this group still holds, so that another group learns which
+  /// of its decisions the group has applied. A participant forgets a transaction when the
   /// transaction ends, so it has applied a decision if it no longer holds the prepare that the
   /// decision names.
   private Outcome findHeld(List<Step.Decided> prepares) {
@@ -180,7 +198,7 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
       boolean isHeld =
           group.store().transactions().holding(each.id()) instanceof Prepared held
               && held.position() == each.position();
-      if (isHeld && each.isOverdue()) {
+      if (isHeld && each.isOverdue() && !hasVotedYes(each.id())) {
         TransactionEnd.finish(this, each.id(), each.position(), Callback.ignored());
       }
       answers.bool(isHeld);

@@ -2,9 +2,11 @@ package io.quorate.services.commit;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
+import io.quorate.base.InvariantException;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.commit.Ballot;
 import io.quorate.store.etcd.commit.TransactionRecord.Committed;
 import io.quorate.store.etcd.commit.TransactionRecord.Holding;
 import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
@@ -19,8 +21,9 @@ import java.util.stream.Stream;
 /// What one group knows about unfinished transactions, as far as an operator needs it.
 ///
 /// @param held the transactions that have locked keys in the group
-/// @param committed those that the group coordinates, and whose decision to commit it still keeps
-record OpenTransactions(List<Held> held, List<TransactionId> committed) {
+/// @param committed those whose commit the group still keeps
+/// @param ballots those of the held transactions on which the group has voted yes
+record OpenTransactions(List<Held> held, List<TransactionId> committed, List<Ballot> ballots) {
   /// The maximum number of a transaction's keys that are listed for each group.
   private static final int MAX_LISTED_KEYS = 20;
 
@@ -55,13 +58,29 @@ record OpenTransactions(List<Held> held, List<TransactionId> committed) {
           (open, out) -> {
             out.list(open.held, Held::write);
             out.list(open.committed, TransactionId.CODEC::write);
+            // Version 0.9.0 knows no ballots, and no group votes while such a node is left.
+            if (!open.ballots.isEmpty()) {
+              out.list(open.ballots, Ballot.CODEC::write);
+            }
           },
           in ->
-              new OpenTransactions(in.list(1, Held::read), in.list(1, TransactionId.CODEC::read)));
+              new OpenTransactions(
+                  in.list(1, Held::read),
+                  in.list(1, TransactionId.CODEC::read),
+                  in.remaining() == 0 ? List.of() : in.list(1, Ballot.CODEC::read)));
+
+  static OpenTransactions decode(Bytes answer) {
+    try {
+      return CODEC.decode(answer);
+    } catch (MalformedException e) {
+      throw new InvariantException("a node has sent unreadable transactions: " + e.getMessage());
+    }
+  }
 
   static OpenTransactions of(Transactions transactions) {
     return new OpenTransactions(
         transactions.holding().stream().map(Held::of).toList(),
-        transactions.decisions().stream().map(Committed::id).toList());
+        transactions.decisions().stream().map(Committed::id).toList(),
+        transactions.holding().stream().flatMap(each -> Stream.ofNullable(each.ballot())).toList());
   }
 }

@@ -21,6 +21,10 @@ sealed interface Participant permits LocalParticipant, RemoteParticipant {
 
   void take(Step step, Callback<Outcome> call);
 
+  default void propose(Command command, Callback<Outcome> call) {
+    take(new Step.Propose(command.encode()), call);
+  }
+
   /// Runs `then` when the current pauses and claims on the given keys have ended, or when the group
   /// has failed to answer. A *claim* is a notice with which a request that waits for locks keeps
   /// new transactions from locking its keys.
@@ -30,7 +34,8 @@ sealed interface Participant permits LocalParticipant, RemoteParticipant {
 
   /// Checks that the group has room for its part of a transaction, and tells `then` which locks the
   /// transaction already holds in the group. Fails the call if there is no room.
-  void inspect(TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then);
+  void inspect(
+      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Inspected> then);
 
   /// Encodes a command with the caller's authority, and passes it to `then`. See
   /// [io.quorate.services.groups.ServedGroup#authorize].

@@ -3,6 +3,7 @@ package io.quorate.services.commit;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.node.requests.Callback;
+import io.quorate.node.requests.Countdown;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
@@ -11,7 +12,12 @@ import io.quorate.services.peers.NodeApi;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +45,70 @@ public final class Participants {
             ? new LocalParticipant(here)
             : remote(number);
     participant.take(new Step.Propose(command), call);
+  }
+
+  /// Proposes a command in a group that may be deleted.
+  ///
+  /// @param failed runs before `done` if the group exists, and may not have applied the command
+  void proposeUnlessDeleted(int number, Command command, Runnable failed, Runnable done) {
+    Runnable silent =
+        () -> {
+          failed.run();
+          done.run();
+        };
+    find(
+        number,
+        silent,
+        participant -> {
+          if (participant == null) {
+            done.run();
+          } else {
+            participant.propose(
+                command,
+                Callback.of(
+                    outcome -> (outcome instanceof Outcome.Done ? done : silent).run(),
+                    _ -> silent.run()));
+          }
+        });
+  }
+
+  /// The numbers of all groups, including those without a replica on this node.
+  List<Integer> allNumbers() {
+    var numbers = new TreeSet<Integer>();
+    groups.all().forEach(group -> numbers.add(group.number()));
+    groups.unserved().forEach(entry -> numbers.add(entry.number()));
+    return List.copyOf(numbers);
+  }
+
+  /// The open transactions that one group has reported.
+  record Report(Participant group, OpenTransactions open) {}
+
+  /// Asks groups for their open transactions.
+  ///
+  /// @param then takes the answers in the order of the groups. A group is missing if none of its
+  ///   replicas has answered
+  void survey(List<Integer> numbers, Consumer<Collection<Report>> then) {
+    var reports = new TreeMap<Integer, Report>();
+    Countdown.forAll(
+        numbers,
+        (number, done) -> ask(number, report -> reports.put(number, report), done),
+        () -> then.accept(reports.values()));
+  }
+
+  private void ask(int number, Consumer<Report> answered, Runnable done) {
+    var participant = named(groups.nameOf(number), () -> false);
+    if (participant == null) {
+      done.run();
+      return;
+    }
+    Consumer<Outcome> read =
+        outcome -> {
+          if (outcome instanceof Outcome.Done(_, var body, _)) {
+            answered.accept(new Report(participant, OpenTransactions.decode(body)));
+          }
+          done.run();
+        };
+    participant.take(new Step.ListOpen(), Callback.of(read, _ -> done.run()));
   }
 
   /// Returns the replica of a group on one node. Its steps fail if that node has none.

@@ -39,7 +39,7 @@ record RemoteParticipant(int number, String name, Forwarder forwarder) implement
 
   @Override
   public void inspect(
-      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
+      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Inspected> then) {
     NodeApi.INSPECT.call(
         forwarder, number, new NodeApi.Inspection(number, id, part), reply::fail, then);
   }

@@ -10,22 +10,27 @@ import io.quorate.node.requests.Countdown;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.commit.Attempt;
+import io.quorate.store.etcd.commit.Ballot;
 import io.quorate.store.etcd.commit.TransactionRecord;
 import io.quorate.store.etcd.commit.TransactionRecord.Committed;
 import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Prepares a group for its forced deletion, or for its replacement by a restore. The group
-/// suspends its transactions, and waits until the other groups have carried out its decisions to
-/// commit. Otherwise those groups would find their coordinator deleted, and abort transactions that
-/// it has committed.
+/// suspends its transactions, and waits until no other group needs its votes or its decisions to
+/// commit. Otherwise those groups would find it deleted, and abort transactions that have
+/// committed.
 ///
-/// If the group does not answer, this node delivers the decisions that its surviving replicas know.
-/// The group then ends all the same, because that is the last resort for a lost group.
+/// If the group does not answer, this node delivers the decisions that its surviving replicas know,
+/// and resolves the open votes of other groups with their help. The group then ends all the same,
+/// because that is the last resort for a lost group.
 public final class Suspension {
   /// The number of election timeouts within which a group with a quorum answers and settles its
   /// decisions.
@@ -41,9 +46,10 @@ public final class Suspension {
   private final int group;
   private final Command command;
   private final Rpc.Reply reply;
-  private final Runnable then;
+  private final Consumer<List<TransactionId>> then;
 
   private final Map<TransactionId, Committed> recalled = new TreeMap<>();
+  private final List<TransactionId> dropped = new ArrayList<>();
   private boolean isOver;
   private boolean hasDecisionsLeft;
   private boolean isUndelivered;
@@ -52,13 +58,15 @@ public final class Suspension {
   ///
   /// @param command suspends the group, and fails while it keeps decisions
   /// @param reply is failed if another group has not carried out a decision
+  /// @param then takes the transactions whose outcome only the lost group knew, and which the other
+  ///   groups will drop
   public Suspension(
       Node<?> node,
       Participants participants,
       int group,
       Command command,
       Rpc.Reply reply,
-      Runnable then) {
+      Consumer<List<TransactionId>> then) {
     this.node = node;
     this.participants = participants;
     this.group = group;
@@ -91,7 +99,7 @@ public final class Suspension {
       node.after(RETRY_NANOS, this::suspend);
     } else if (!isOver) {
       isOver = true;
-      then.run();
+      then.accept(List.of());
     }
   }
 
@@ -104,17 +112,21 @@ public final class Suspension {
       reply.fail(Failure.TRANSACTIONS_LEFT);
       return;
     }
-    var up =
-        node.members().nodes().keySet().stream()
-            .filter(id -> id == node.id() || node.isReachable(id))
-            .toList();
     Countdown.forAll(
-        up,
+        survivors(),
         this::recall,
-        () -> Countdown.forAll(List.copyOf(recalled.values()), this::deliver, this::end));
+        () -> Countdown.forAll(List.copyOf(recalled.values()), this::deliver, this::resolveVotes));
   }
 
-  private void recall(long survivor, Runnable done) {
+  /// The group on each node that is up. The steps fail on the nodes that have no replica of it.
+  private List<Participant> survivors() {
+    return node.members().nodes().keySet().stream()
+        .filter(id -> id == node.id() || node.isReachable(id))
+        .map(id -> participants.replicaOn(id, group))
+        .toList();
+  }
+
+  private void recall(Participant survivor, Runnable done) {
     Callback<Outcome> call =
         Callback.of(
             outcome -> {
@@ -124,7 +136,7 @@ public final class Suspension {
               done.run();
             },
             _ -> done.run());
-    participants.replicaOn(survivor, group).take(new Step.RecallAll(), call);
+    survivor.take(new Step.RecallAll(), call);
   }
 
   private void remember(Outcome.Done answer) {
@@ -135,40 +147,50 @@ public final class Suspension {
     }
   }
 
+  /// A commit by votes goes to `default`, which answers the polls of the other groups in place of
+  /// the deleted one.
   private void deliver(Committed decision, Runnable done) {
     Countdown.forAll(
-        decision.participants(), (each, sent) -> deliver(decision.id(), each, sent), done);
+        decision.isByVotes()
+            ? List.of(Node.DEFAULT_GROUP)
+            : decision.participants().stream().map(PreparedGroup::group).toList(),
+        (to, sent) ->
+            participants.proposeUnlessDeleted(
+                to, decision.commandFor(to), () -> isUndelivered = true, sent),
+        done);
   }
 
-  private void deliver(TransactionId id, PreparedGroup prepared, Runnable done) {
-    Runnable silent =
-        () -> {
-          isUndelivered = true;
-          done.run();
-        };
-    participants.find(
-        prepared.group(),
-        silent,
-        participant -> {
-          if (participant == null) {
-            done.run();
-          } else {
-            TransactionEnd.finish(
-                participant,
-                id,
-                prepared.position(),
-                Callback.of(
-                    outcome -> (outcome instanceof Outcome.Done ? done : silent).run(),
-                    _ -> silent.run()));
-          }
+  private void resolveVotes() {
+    if (isUndelivered) {
+      reply.fail(Failure.TRANSACTIONS_LEFT);
+      return;
+    }
+    var others = participants.allNumbers().stream().filter(each -> each != group).toList();
+    participants.survey(
+        others,
+        reports -> {
+          var open = new TreeMap<Attempt, Ballot>();
+          reports.stream()
+              .flatMap(each -> each.open().ballots().stream())
+              .filter(each -> each.groups().contains(group))
+              .forEach(each -> open.put(each.attempt(), each));
+          Countdown.forAll(List.copyOf(open.values()), this::resolve, () -> then.accept(dropped));
         });
   }
 
-  private void end() {
-    if (isUndelivered) {
-      reply.fail(Failure.TRANSACTIONS_LEFT);
-    } else {
-      then.run();
-    }
+  private void resolve(Ballot ballot, Runnable done) {
+    Resolution.find(
+        participants,
+        ballot,
+        number -> number == group ? survivors() : null,
+        result -> {
+          if (result.end() == null) {
+            dropped.add(ballot.attempt().id());
+            node.log(
+                "transaction %s is dropped with the lost group, which alone knew its outcome"
+                    .formatted(ballot.attempt().id()));
+          }
+          done.run();
+        });
   }
 }

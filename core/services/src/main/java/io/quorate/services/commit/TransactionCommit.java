@@ -16,24 +16,26 @@ import io.quorate.services.rpc.SessionId;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.commit.TransactionCommands.Decide;
-import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
 import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
-import io.quorate.store.etcd.request.Footprint;
+import io.quorate.store.etcd.commit.Verdict;
+import io.quorate.store.etcd.commit.VoteCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import java.util.ArrayList;
+import io.quorate.store.etcd.session.Sessions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Commits one transaction across groups: prepares it in all participants, has the coordinator
-/// decide, and then has the participants apply the decision.
+/// Serves one call that commits a transaction with writes. It waits for what is in the way, has
+/// [Voting] decide a transaction in several groups, and takes the answer from the client's session.
 ///
-/// If this node dies, or no step succeeds in time, [TransactionResolver] ends the transaction. If a
-/// client repeats the call at another node, both nodes may drive it: the first decision counts.
+/// If this node dies, [TransactionResolver] ends the transaction. If a client repeats the call at
+/// another node, both nodes may drive it, and at most one of their attempts commits.
 final class TransactionCommit {
   /// A participating group, and the part of the transaction that concerns this group.
   record Share(Participant group, TransactionPart part) {}
@@ -47,7 +49,14 @@ final class TransactionCommit {
     /// Begins to time a step in a group, and returns the action that ends the step.
     Runnable timeStep(Participant group);
 
-    /// Called when the transaction has committed.
+    boolean acceptsEarlyAnswer();
+
+    /// Called instead of [#onCommitted] when all groups have voted yes, if the client accepts that.
+    ///
+    /// @param leastRevisions see [Verdict.Yes], by the number of the group
+    void onDurable(Map<Integer, Long> leastRevisions);
+
+    /// Called when the transaction has committed, and all groups have applied it.
     ///
     /// @param revisions the revision of the commit in each group, by the number of the group
     /// @param sums the encoded results of the additions; empty if the coordinator has stored none
@@ -66,16 +75,16 @@ final class TransactionCommit {
     void onFailure(CallFailure why);
   }
 
-  private final Caller caller;
-  private final SessionId.Sequence sequence;
-  private final TransactionId id;
-  private final List<Share> shares;
-  private final ServedGroup coordinator;
-  private final List<Share> others;
-  private final Result result;
+  /// Inspects all groups of the transaction, and passes on their answers by the number of the
+  /// group. It fails the call instead if a group refuses the transaction.
+  interface Inspector extends Consumer<Consumer<Map<Integer, Step.Inspected>>> {}
 
-  /// The log position at which each group has prepared the transaction, by the number of the group.
-  private final Map<Integer, Long> positions = new TreeMap<>();
+  final Caller caller;
+  final TransactionId id;
+  final List<Share> shares;
+  final ServedGroup coordinator;
+  final Result result;
+  private final SessionId.Sequence sequence;
 
   /// Why the transaction cannot be committed; null if it can so far.
   private @Nullable Outcome obstacle;
@@ -94,66 +103,98 @@ final class TransactionCommit {
     this.caller = caller;
     this.sequence = sequence;
     this.coordinator = coordinator;
-    this.others = shares.subList(1, shares.size());
     this.shares = shares;
     this.id =
         new TransactionId(coordinator.number(), sequence.session().number(), sequence.number());
     this.result = result;
   }
 
-  /// Starts the commit. Unless the transaction already holds locks, it first waits for earlier
-  /// requests that have claimed its keys, and for the pauses of all its groups.
-  ///
-  /// @param holds what the transaction already holds in each group, by the number of the group
-  void begin(Map<Integer, Step.Holds> holds) {
-    if (holds.values().stream().anyMatch(Step.Holds::hasLocks)) {
-      // A transaction that already holds locks does not wait for the requests that have claimed its
-      // keys, because those requests may be waiting for its locks.
-      prepare(holds.values().stream().allMatch(Step.Holds.RESERVATION::equals));
+  List<Share> others() {
+    return shares.subList(1, shares.size());
+  }
+
+  long acknowledged() {
+    return sequence.acknowledged();
+  }
+
+  /// Whether the coordinator's replica knows that the sequence number has its outcome.
+  boolean isSettled() {
+    return coordinator.store().subject(Sessions.class).isSettled(id.session(), id.number());
+  }
+
+  static boolean isReserved(Map<Integer, Step.Inspected> found) {
+    return found.values().stream().allMatch(each -> each.holds() == Step.Holds.RESERVATION);
+  }
+
+  static List<Share> where(
+      List<Share> shares, Map<Integer, Step.Inspected> found, Step.Holds holds) {
+    return shares.stream()
+        .filter(each -> requireNonNull(found.get(each.group.number())).holds() == holds)
+        .toList();
+  }
+
+  void begin(Inspector inspector) {
+    inspector.accept(found -> {
+      if (!found.values().stream().allMatch(Step.Inspected::canVote)) {
+        new TwoPhaseCommit(this).begin(found);
+      } else if (shares.size() == 1) {
+        commitInOneGroup();
+      } else {
+        awaitObstacles(found, inspector);
+      }
+    });
+  }
+
+  /// A transaction in one group is one log entry. It takes no locks, so it need not wait for
+  /// claims.
+  private void commitInOneGroup() {
+    var part = shares.getFirst().part;
+    if (coordinator.store().transactions().holding(id) != null) {
+      decide(List.of());
+    } else {
+      Hold.afterAll(
+          coordinator.notices().pauses(),
+          () -> coordinator.locks().awaitUnlocked(id, part, () -> decide(List.of())));
+    }
+  }
+
+  /// Before the groups vote, waits once for pauses, for claims and locks on the keys, and for an
+  /// earlier attempt. A transaction that has reserved keys waits only for the latter, because the
+  /// others may be waiting for its reservation.
+  private void awaitObstacles(Map<Integer, Step.Inspected> found, Inspector inspector) {
+    var blocked =
+        found.values().stream().anyMatch(each -> each.holds().hasLocks())
+            ? where(shares, found, Step.Holds.EARLIER_ATTEMPT)
+            : where(shares, found, Step.Holds.NOTHING_BESIDE_CLAIMS);
+    if (blocked.isEmpty() || isSettled()) {
+      vote(found);
       return;
     }
-    var claimed =
-        others.stream()
-            .filter(share -> holds.get(share.group.number()) == Step.Holds.NOTHING_BESIDE_CLAIMS)
-            .toList();
-    var pauses = coordinator.notices().pauses();
+    // The groups are inspected again, because they refuse a vote whose inspection is old.
     Countdown.forAll(
-        claimed,
-        (share, done) -> share.group.awaitClaims(Footprint.of(share.part), done),
-        () -> Hold.afterAll(pauses, () -> prepare(false)));
-  }
-
-  /// Prepares the transaction in the groups. A transaction that has reserved all its keys waits for
-  /// their readers instead of being aborted. It cannot deadlock, because reservations exclude each
-  /// other. Such a transaction is also prepared in its coordinator, because the command that
-  /// decides cannot wait for readers.
-  private void prepare(boolean waits) {
-    Countdown.forAll(
-        waits ? shares : others, (share, done) -> prepare(share, waits, done), this::onPrepared);
-  }
-
-  private void prepare(Share share, boolean waits, Runnable done) {
-    var request = Prepare.CODEC.encode(new Prepare(id, sequence.acknowledged(), share.part));
-    var command = Command.of(TransactionCommands.PREPARE, request);
-    var call =
-        step(
-            share,
-            outcome -> {
-              if (outcome instanceof Outcome.Done prepared) {
-                positions.put(share.group.number(), prepared.position());
-              } else if (obstacle == null) {
-                obstacle = outcome;
-                explain(share, outcome);
-              }
-            },
-            done);
-    share.group.authorize(
-        caller,
-        command,
-        call,
-        encoded ->
+        blocked,
+        (share, done) ->
             share.group.take(
-                waits ? new Step.ProposeReserved(id, encoded) : new Step.Propose(encoded), call));
+                new Step.AwaitLocks(id, share.part), Callback.of(_ -> done.run(), _ -> done.run())),
+        () -> inspector.accept(this::vote));
+  }
+
+  private void vote(Map<Integer, Step.Inspected> found) {
+    if (isSettled()) {
+      abort();
+    } else if (found.values().stream().allMatch(Step.Inspected::canVote)) {
+      new Voting(this).begin(found);
+    } else {
+      new TwoPhaseCommit(this).begin(found); // a replica that is further behind has answered
+    }
+  }
+
+  /// Notes why a group has not accepted the transaction, unless another group has done so before.
+  void onObstacle(Share share, Outcome outcome) {
+    if (obstacle == null) {
+      obstacle = outcome;
+      explain(share, outcome);
+    }
   }
 
   private void explain(Share share, Outcome outcome) {
@@ -162,20 +203,7 @@ final class TransactionCommit {
     }
   }
 
-  /// Returns the callback for one of several commands that run in parallel. The callback runs
-  /// `done` after an outcome as well as after a failure.
-  private Callback<Outcome> step(Share share, Consumer<Outcome> then, Runnable done) {
-    return timed(
-        share,
-        then.andThen(outcome -> done.run()),
-        why -> {
-          lost = why;
-          done.run();
-        });
-  }
-
-  private Callback<Outcome> timed(
-      Share share, Consumer<Outcome> then, Consumer<CallFailure> failed) {
+  Callback<Outcome> timed(Share share, Consumer<Outcome> then, Consumer<CallFailure> failed) {
     var onAnswer = result.timeStep(share.group);
     return Callback.of(
         outcome -> {
@@ -188,26 +216,10 @@ final class TransactionCommit {
         });
   }
 
-  /// Aborts the transaction, unless an earlier attempt has committed it.
-  void giveUp() {
-    obstacle = new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
-    abort();
-  }
-
-  private void onPrepared() {
-    if (obstacle == null && lost == null) {
-      decide();
-    } else {
-      abort();
-    }
-  }
-
-  private void decide() {
-    var prepares = new ArrayList<PreparedGroup>();
-    for (var share : others) {
-      int group = share.group.number();
-      prepares.add(new PreparedGroup(group, requireNonNull(positions.get(group))));
-    }
+  /// Has the coordinator commit the transaction, with one command of the client's session.
+  ///
+  /// @param prepares the other groups of a [TwoPhaseCommit]
+  void decide(List<PreparedGroup> prepares) {
     var request =
         Decide.CODEC.encode(new Decide(id.coordinator(), shares.getFirst().part, prepares));
     var command = SessionService.command(TransactionCommands.DECIDE, sequence, request);
@@ -220,87 +232,107 @@ final class TransactionCommit {
                 obstacle = outcome;
                 abort();
               } else {
-                onDecided(outcome);
+                onSettled(outcome);
               }
             },
             result::onFailure);
     coordinator.authorize(
-        caller, command, call, encoded -> coordinator.group().propose(encoded, call));
+        caller, command, call, encoded -> coordinator.locks().propose(encoded, call));
   }
 
-  private void abort() {
-    if (obstacle instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
-      // If the policy of users and roles has changed, the transaction is not aborted, because the
-      // node checks the call's rights again and repeats the call.
-      result.onRefused(obstacle);
-      return;
-    }
-    TransactionEnd.settle(
-        caller,
-        coordinator,
-        id,
-        sequence.acknowledged(),
-        timed(shares.getFirst(), this::onDecided, result::onFailure));
+  /// Whether the policy of users and roles has changed. The number then stays open, because the
+  /// node checks the call's rights again and repeats the call.
+  boolean isRepeatedByNode() {
+    return obstacle instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED;
   }
 
-  /// Continues the commit after the coordinator has answered.
-  ///
-  /// @param outcome the coordinator's decision, which may stem from an earlier attempt, or the
-  ///   reason why there is no decision and never will be
-  private void onDecided(Outcome outcome) {
-    if (TransactionEnd.isOpen(outcome)) {
-      result.onRefused(outcome);
-      return;
-    }
-    caller.audit().onChange(coordinator.name(), outcome.changedAt());
-
-    if (coordinator.store().transactions().holding(id) != null) {
-      TransactionEnd.finish(shares.getFirst().group, id, 0, Callback.ignored());
-    }
-    if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, var sums, _), _)) {
-      commit(revision, sums);
+  /// Aborts a transaction on which this call has no votes pending, unless an earlier attempt has
+  /// committed it.
+  void abort() {
+    if (isRepeatedByNode()) {
+      result.onRefused(new Outcome.Failed(Failure.POLICY_CHANGED));
     } else {
-      others.forEach(each -> follow(each, Callback.ignored()));
+      settle(this::onSettled, result::onFailure);
+    }
+  }
 
+  void settle(Consumer<Outcome> then, Consumer<CallFailure> failed) {
+    TransactionEnd.settle(
+        caller, coordinator, id, acknowledged(), timed(shares.getFirst(), then, failed));
+  }
+
+  /// Releases reservations and the prepares of a two-phase commit, and answers the client.
+  private void onSettled(Outcome outcome) {
+    if (!TransactionEnd.isOpen(outcome)) {
+      if (coordinator.store().transactions().holding(id) != null) {
+        shares.getFirst().group.propose(new Finish(id, 0).command(), Callback.ignored());
+      }
+      if (!(outcome instanceof Outcome.Settled(Outcome.Done _, _))) {
+        others()
+            .forEach(each -> each.group.propose(ending(each.group.number()), Callback.ignored()));
+      }
+    }
+    answer(outcome);
+  }
+
+  /// Answers the client with what its session has recorded.
+  ///
+  /// @param outcome the decision, which may stem from an earlier attempt, or the reason why there
+  ///   is none
+  void answer(Outcome outcome) {
+    if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, var sums, _), _)) {
+      caller.audit().onChange(coordinator.name(), outcome.changedAt());
+      apply(others(), this::ending, new TreeMap<>(Map.of(id.coordinator(), revision)), sums);
+    } else {
       answerAborted(outcome);
     }
   }
 
-  private void follow(Share participant, Callback<Outcome> call) {
-    long position =
-        coordinator.store().transactions().decidedPosition(id, participant.group.number());
-    TransactionEnd.finish(participant.group, id, position, call);
+  /// The command with which a group follows the session's decision. If the coordinator no longer
+  /// keeps a commit, all groups have applied it, and the command only returns their revisions.
+  private Command ending(int group) {
+    var decision = coordinator.store().transactions().decision(id);
+    return decision == null ? new Finish(id, 0).command() : decision.commandFor(group);
   }
 
-  /// Commits the transaction in the groups other than the coordinator, and then answers the client.
-  /// The client must not hear "committed" before all groups show the writes.
-  private void commit(long revision, Bytes sums) {
-    lost = null;
-    var revisions = new TreeMap<Integer, Long>();
-    revisions.put(id.coordinator(), revision);
+  /// Has groups apply the committed transaction, and then answers the client.
+  ///
+  /// @param revisions those of the groups that have applied it already
+  void apply(
+      List<Share> groups, IntFunction<Command> ending, Map<Integer, Long> revisions, Bytes sums) {
     Countdown.forAll(
-        others, (share, done) -> commit(share, revisions, done), () -> onFollowed(revisions, sums));
+        groups,
+        (share, done) -> apply(share, ending.apply(share.group.number()), revisions, done),
+        () -> {
+          if (lost == null) {
+            result.onCommitted(revisions, sums);
+          } else {
+            result.onFailure(lost);
+          }
+        });
   }
 
-  private void commit(Share share, Map<Integer, Long> revisions, Runnable done) {
+  private void apply(Share share, Command ending, Map<Integer, Long> revisions, Runnable done) {
+    Consumer<CallFailure> failed =
+        why -> {
+          lost = why;
+          done.run();
+        };
     Consumer<Outcome> then =
         outcome -> {
-          if (outcome instanceof Outcome.Done(long written, var changed, _)) {
-            if (!changed.isEmpty()) {
-              caller.audit().onChange(share.group.name(), written);
-            }
+          if (outcome instanceof Outcome.Done(long written, var body, _)) {
+            boolean hasChangedKeys =
+                ending.type() == VoteCommands.END
+                    ? Verdict.of(outcome) instanceof Verdict.Applied(_, boolean changed) && changed
+                    : !body.isEmpty();
+            caller.audit().onChange(share.group.name(), hasChangedKeys ? written : 0);
             revisions.put(share.group.number(), written);
+            done.run();
+          } else {
+            failed.accept(CallFailure.UNKNOWN);
           }
         };
-    follow(share, step(share, then, done));
-  }
-
-  private void onFollowed(Map<Integer, Long> revisions, Bytes sums) {
-    if (lost == null) {
-      result.onCommitted(revisions, sums);
-    } else {
-      result.onFailure(lost);
-    }
+    share.group.propose(ending, timed(share, then, failed));
   }
 
   private void answerAborted(Outcome decision) {

@@ -7,6 +7,8 @@ import io.quorate.node.requests.Countdown;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.commit.Attempt;
+import io.quorate.store.etcd.commit.Ballot;
 import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.commit.TransactionRecord.Committed;
 import io.quorate.store.etcd.commit.TransactionRecord.Holding;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -27,7 +30,7 @@ public final class TransactionResolver {
   private static final long INTERVAL_NANOS = 500_000_000;
 
   /// A transaction that holds locks for this time is resolved, because its node may have died.
-  private static final long PATIENCE_NANOS = 2_000_000_000;
+  static final long PATIENCE_NANOS = 2_000_000_000;
 
   private final Scheduler node;
   private final Participants participants;
@@ -35,6 +38,9 @@ public final class TransactionResolver {
 
   /// When this node first saw each transaction, or last tried to end it.
   private final Map<TransactionId, Long> since = new TreeMap<>();
+
+  /// The attempts whose groups are being polled.
+  private final Set<Attempt> polled = new TreeSet<>();
 
   public TransactionResolver(Scheduler node, Participants participants, ServedGroup own) {
     this.participants = participants;
@@ -47,6 +53,7 @@ public final class TransactionResolver {
         INTERVAL_NANOS,
         () -> !own.store().transactions().isIdle() && own.group().isLeader(),
         this::check);
+    own.locks().onOwnAttempt(this::poll);
   }
 
   private void check() {
@@ -58,8 +65,13 @@ public final class TransactionResolver {
     var present = new TreeSet<TransactionId>();
     for (var held : List.copyOf(transactions.holding())) {
       present.add(held.id());
-      if (isOverdue(held.id())) {
+      var ballot = held.ballot();
+      if (!isOverdue(held.id())) {
+        continue;
+      } else if (ballot == null) {
         resolve(held);
+      } else {
+        poll(ballot);
       }
     }
     var decisions = List.copyOf(transactions.decisions());
@@ -79,8 +91,14 @@ public final class TransactionResolver {
     return true;
   }
 
-  /// Asks the coordinator for its decision on a transaction that holds locks in this group, and
-  /// applies that decision. If the coordinator is deleted, the transaction counts as aborted.
+  private void poll(Ballot ballot) {
+    if (polled.add(ballot.attempt())) {
+      Resolution.end(participants, ballot, _ -> polled.remove(ballot.attempt()));
+    }
+  }
+
+  /// Asks the coordinator for its decision on a reservation or a two-phase commit in this group,
+  /// and applies that decision. If the coordinator is deleted, the transaction counts as aborted.
   private void resolve(Holding held) {
     var id = held.id();
     participants.find(
@@ -107,7 +125,7 @@ public final class TransactionResolver {
     TransactionEnd.finish(new LocalParticipant(own), id, position, Callback.ignored());
   }
 
-  // The methods below handle the decisions that this group keeps as a coordinator.
+  // The methods below handle the decisions to commit that this group keeps.
 
   /// Asks the participants of the given commit decisions whether they have applied them, and then
   /// forgets the decisions that all their participants have applied.
@@ -118,9 +136,11 @@ public final class TransactionResolver {
       followed.add(decision.id());
       boolean isOverdue = isOverdue(decision.id());
       for (var each : decision.participants()) {
-        byGroup
-            .computeIfAbsent(each.group(), _ -> new ArrayList<>())
-            .add(new Step.Decided(decision.id(), each.position(), isOverdue));
+        if (each.group() != own.number()) {
+          byGroup
+              .computeIfAbsent(each.group(), _ -> new ArrayList<>())
+              .add(new Step.Decided(decision.id(), each.position(), isOverdue));
+        }
       }
     }
     Countdown.forAll(

@@ -262,11 +262,11 @@ public final class TransactionService {
         sequence -> {
           var commit =
               new TransactionCommit(metadata.caller(), sequence, coordinator, shares, answer);
-          inspect(
-              idOf(coordinator, sequence),
-              shares,
-              reply,
-              isGone ? _ -> commit.giveUp() : commit::begin);
+          if (isGone) {
+            commit.abort();
+          } else {
+            commit.begin(then -> inspect(commit.id, shares, reply, then));
+          }
         });
   }
 
@@ -287,13 +287,13 @@ public final class TransactionService {
   /// Checks that all groups have room for their parts of a transaction, and then calls `then`.
   /// Otherwise the first refusal fails the call.
   ///
-  /// @param then takes what the transaction holds in each group, by the number of the group
+  /// @param then takes the answer of each group, by the number of the group
   private static void inspect(
       TransactionId id,
       List<Share> shares,
       Rpc.Reply reply,
-      Consumer<Map<Integer, Step.Holds>> then) {
-    var holds = new TreeMap<Integer, Step.Holds>();
+      Consumer<Map<Integer, Step.Inspected>> then) {
+    var holds = new TreeMap<Integer, Step.Inspected>();
     var refusals = new ArrayList<RpcError>();
     Countdown.forAll(
         shares,
@@ -406,20 +406,39 @@ public final class TransactionService {
       return () -> caller.timer().onStep(group.name(), served.node().now() - begun);
     }
 
+    /// The audit log names the revisions of each change, which an early answer does not know.
+    @Override
+    public boolean acceptsEarlyAnswer() {
+      return request.getEarly() && !caller.audit().isOn();
+    }
+
+    @Override
+    public void onDurable(Map<Integer, Long> leastRevisions) {
+      reply.complete(
+          committed(coordinator.store().revision())
+              .addAllLeastRevisions(inRequestOrder(leastRevisions)));
+    }
+
+    private CommitResponse.Builder committed(long revision) {
+      latencies.onEnd(true, served.node().now() - start);
+      return CommitResponse.newBuilder().setHeader(coordinator.header(revision)).setCommitted(true);
+    }
+
+    private List<Long> inRequestOrder(Map<Integer, Long> byNumber) {
+      var byName = new TreeMap<String, Long>();
+      for (var share : shares) {
+        byName.put(share.group().name(), byNumber.getOrDefault(share.group().number(), 0L));
+      }
+      return request.getPartsList().stream()
+          .map(part -> byName.getOrDefault(part.getGroup(), 0L))
+          .toList();
+    }
+
     @Override
     public void onCommitted(Map<Integer, Long> revisions, Bytes sums) {
-      latencies.onEnd(true, served.node().now() - start);
-      var byGroup = new TreeMap<String, Long>();
-      for (var share : shares) {
-        byGroup.put(share.group().name(), revisions.getOrDefault(share.group().number(), 0L));
-      }
       var response =
-          CommitResponse.newBuilder()
-              .setHeader(coordinator.header(byGroup.firstEntry().getValue()))
-              .setCommitted(true);
-      request
-          .getPartsList()
-          .forEach(part -> response.addRevisions(byGroup.getOrDefault(part.getGroup(), 0L)));
+          committed(revisions.getOrDefault(coordinator.number(), 0L))
+              .addAllRevisions(inRequestOrder(revisions));
       try {
         reply.complete(
             sums.isEmpty() ? response : response.addAllSums(PartCheck.SUMS.decode(sums)));

@@ -9,12 +9,10 @@ import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.api.quorate.ResolveTransactionResponse;
 import io.quorate.api.quorate.TransactionStatus;
 import io.quorate.api.quorate.TransactionsGrpc;
-import io.quorate.base.MalformedException;
-import io.quorate.node.requests.Callback;
 import io.quorate.node.requests.Countdown;
+import io.quorate.services.commit.Participants.Report;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
@@ -23,6 +21,7 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
+import io.quorate.store.etcd.commit.Ballot;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
 import java.util.ArrayList;
@@ -52,11 +51,8 @@ public final class UnfinishedTransactions {
               .needsReplica((request, _) -> TransactionAccess.coordinatorOf(request))
               .unary(UnfinishedTransactions::resolve));
 
-  /// The open transactions that one group has reported.
-  private record Report(Participant group, OpenTransactions open) {}
-
   /// The locks of one transaction in a group.
-  private record Locks(Participant group, OpenTransactions.Held held) {}
+  private record Locks(Participant group, OpenTransactions.Held held, List<Ballot> ballots) {}
 
   private final ServedGroup served;
   private final GroupRegistry groups;
@@ -72,57 +68,17 @@ public final class UnfinishedTransactions {
     this.participants = participants;
   }
 
-  /// Asks all groups for their open transactions, including the groups without a replica on this
-  /// node.
-  ///
-  /// @param then takes the answers in the order of the groups. A group is missing if none of its
-  ///   replicas has answered
-  private void survey(Consumer<Collection<Report>> then) {
-    var numbers = new TreeSet<Integer>();
-    groups.all().forEach(group -> numbers.add(group.number()));
-    groups.unserved().forEach(entry -> numbers.add(entry.number()));
-    survey(List.copyOf(numbers), then);
-  }
-
-  private void survey(List<Integer> numbers, Consumer<Collection<Report>> then) {
-    var reports = new TreeMap<Integer, Report>();
-    Countdown.forAll(
-        numbers,
-        (number, done) -> ask(number, report -> reports.put(number, report), done),
-        () -> then.accept(reports.values()));
-  }
-
-  private void ask(int number, Consumer<Report> answered, Runnable done) {
-    var participant = participants.named(groups.nameOf(number), () -> false);
-    if (participant == null) {
-      done.run();
-      return;
-    }
-    Consumer<Outcome> read =
-        outcome -> {
-          try {
-            if (outcome instanceof Outcome.Done(_, var body, _)) {
-              answered.accept(new Report(participant, OpenTransactions.CODEC.decode(body)));
-            }
-          } catch (MalformedException e) {
-            served.node().log("a node has sent an unreadable list of transactions");
-          }
-          done.run();
-        };
-    participant.take(new Step.ListOpen(), Callback.of(read, _ -> done.run()));
-  }
-
   private void list(Rpc.Metadata metadata, ListTransactionsRequest request, Rpc.Reply reply) {
-    survey(reports -> reply.complete(listOf(reports)));
+    participants.survey(participants.allNumbers(), reports -> reply.complete(listOf(reports)));
   }
 
   private ListTransactionsResponse.Builder listOf(Collection<Report> reports) {
     var found = new TreeMap<TransactionId, TransactionStatus.Builder>();
     var committed = new TreeSet<TransactionId>();
     for (var report : reports) {
-      committed.addAll(report.open.committed());
-      for (var held : report.open.held()) {
-        var part = PreparedPart.newBuilder().setGroup(report.group.name());
+      committed.addAll(report.open().committed());
+      for (var held : report.open().held()) {
+        var part = PreparedPart.newBuilder().setGroup(report.group().name());
         held.keys().forEach(key -> part.addKeys(ByteString.copyFrom(key.asByteBuffer())));
         found.computeIfAbsent(held.id(), this::statusOf).addPrepared(part);
       }
@@ -142,9 +98,7 @@ public final class UnfinishedTransactions {
   /// Whether the coordinator has decided to commit a transaction, and still keeps the decision.
   private boolean isCommitted(TransactionId id) {
     var coordinator = groups.numbered(id.coordinator());
-    return coordinator != null
-        && coordinator.store().transactions().decisions().stream()
-            .anyMatch(each -> each.id().equals(id));
+    return coordinator != null && coordinator.store().transactions().decision(id) != null;
   }
 
   private void resolve(Rpc.Metadata metadata, ResolveTransactionRequest request, Rpc.Reply reply) {
@@ -171,18 +125,22 @@ public final class UnfinishedTransactions {
   /// transaction may end while a silent group delays the first survey. Its decision would then be
   /// forgotten, and the transaction would look aborted.
   private void findLocks(TransactionId id, Consumer<List<Locks>> then) {
-    survey(all -> {
-      var holders = locksOf(id, all).stream().map(each -> each.group.number()).toList();
-      survey(holders, reports -> then.accept(locksOf(id, reports)));
-    });
+    participants.survey(
+        participants.allNumbers(),
+        all -> {
+          var holders = locksOf(id, all).stream().map(each -> each.group.number()).toList();
+          participants.survey(holders, reports -> then.accept(locksOf(id, reports)));
+        });
   }
 
   private static List<Locks> locksOf(TransactionId id, Collection<Report> reports) {
     var all = new ArrayList<Locks>();
     for (var report : reports) {
-      report.open.held().stream()
+      var ballots =
+          report.open().ballots().stream().filter(each -> each.attempt().id().equals(id)).toList();
+      report.open().held().stream()
           .filter(held -> held.id().equals(id))
-          .forEach(held -> all.add(new Locks(report.group, held)));
+          .forEach(held -> all.add(new Locks(report.group(), held, ballots)));
     }
     return all;
   }
@@ -202,12 +160,47 @@ public final class UnfinishedTransactions {
               .formatted(id));
       return;
     }
+    var results = new ArrayList<Resolution.Result>();
+    Countdown.forAll(
+        holding.stream().flatMap(each -> each.ballots.stream()).toList(),
+        (ballot, done) ->
+            Resolution.end(
+                participants,
+                ballot,
+                result -> {
+                  results.add(result);
+                  done.run();
+                }),
+        () -> onVotesCounted(caller, id, holding, results, reply));
+  }
+
+  private void onVotesCounted(
+      Caller caller,
+      TransactionId id,
+      List<Locks> holding,
+      List<Resolution.Result> results,
+      Rpc.Reply reply) {
+    var silent =
+        results.stream().mapToInt(Resolution.Result::silent).filter(each -> each != 0).min();
+    if (silent.isPresent()) {
+      reply.fail(
+          Failure.UNFINISHED,
+          "quorate: transaction %s needs group %s, which has not answered: see quorate status"
+              .formatted(id, groups.nameOf(silent.getAsInt())));
+    } else if (results.stream().anyMatch(Resolution.Result::commits)) {
+      answer(true, reply);
+    } else {
+      settle(caller, id, holding, reply);
+    }
+  }
+
+  private void settle(Caller caller, TransactionId id, List<Locks> holding, Rpc.Reply reply) {
     groups.find(
         id.coordinator(),
         reply::fail,
         coordinator -> {
           if (coordinator == null) {
-            finish(id, null, holding, reply);
+            finish(id, null, holding, false, reply);
             return;
           }
           TransactionEnd.settle(
@@ -221,7 +214,9 @@ public final class UnfinishedTransactions {
                     if (TransactionEnd.isOpen(outcome)) {
                       served.answer(outcome, reply);
                     } else {
-                      finish(id, coordinator, holding, reply);
+                      boolean isCommitted =
+                          isCommitted(id) || outcome instanceof Outcome.Settled(Outcome.Done _, _);
+                      finish(id, coordinator, holding, isCommitted, reply);
                     }
                   }));
         });
@@ -232,13 +227,16 @@ public final class UnfinishedTransactions {
   ///
   /// @param coordinator null if the coordinator is deleted
   private void finish(
-      TransactionId id, @Nullable ServedGroup coordinator, List<Locks> holding, Rpc.Reply reply) {
+      TransactionId id,
+      @Nullable ServedGroup coordinator,
+      List<Locks> holding,
+      boolean isCommitted,
+      Rpc.Reply reply) {
     var next = holding.getFirst().group;
     long position =
         coordinator == null
             ? 0
             : coordinator.store().transactions().decidedPosition(id, next.number());
-    boolean isCommitted = isCommitted(id);
     TransactionEnd.finish(
         next,
         id,
@@ -247,7 +245,7 @@ public final class UnfinishedTransactions {
             reply,
             outcome -> {
               if (holding.size() > 1) {
-                finish(id, coordinator, holding.subList(1, holding.size()), reply);
+                finish(id, coordinator, holding.subList(1, holding.size()), isCommitted, reply);
               } else {
                 answer(isCommitted, reply);
               }

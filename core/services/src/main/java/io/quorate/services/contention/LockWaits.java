@@ -2,6 +2,8 @@ package io.quorate.services.contention;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.InvariantException;
+import io.quorate.base.MalformedException;
 import io.quorate.base.accounts.Charge;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
@@ -12,12 +14,15 @@ import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Caller;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.commit.Ballot;
+import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
 import io.quorate.store.etcd.notice.Notice;
 import io.quorate.store.etcd.query.PartOutcome;
 import io.quorate.store.etcd.query.RangePart;
 import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
 import io.quorate.store.state.apply.CommandTable;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
@@ -41,6 +46,10 @@ public final class LockWaits {
   /// The maximum total size of the commands that wait while writes are paused; further ones fail.
   private static final long MAX_PAUSED_BYTES = 32 << 20;
 
+  /// How long a transaction that holds nothing waits for the locks on its keys. It then tries to
+  /// commit all the same, so that its client learns where the conflict is.
+  private static final long BEFORE_COMMIT_NANOS = 1_000_000_000;
+
   private static final Outcome LOCKED = new Outcome.Failed(Failure.LOCKED);
 
   private record Waiting(TransactionId by, Waiter<?> waiter) {}
@@ -57,6 +66,7 @@ public final class LockWaits {
   private int claims;
   private long pausedBytes;
   private boolean isTimerSet;
+  private Consumer<Ballot> ownAttemptListener = _ -> {};
 
   public LockWaits(Scheduler node, Group<Outcome> group, KvStore store) {
     this.node = node;
@@ -68,6 +78,25 @@ public final class LockWaits {
 
   public Notices notices() {
     return notices;
+  }
+
+  /// Sets the listener that is told when a client waits for an earlier attempt of its own
+  /// transaction. The client has then given up on that attempt's driver, so the listener ends it.
+  public void onOwnAttempt(Consumer<Ballot> listener) {
+    ownAttemptListener = listener;
+  }
+
+  private void endOwnAttempt(TransactionId id) {
+    if (store.transactions().holding(id) instanceof Prepared held && held.ballot() != null) {
+      ownAttemptListener.accept(held.ballot());
+    }
+  }
+
+  /// Runs `then` when no other transaction or attempt has locked a key of a transaction's part, or
+  /// after a short time.
+  public void awaitUnlocked(TransactionId id, TransactionPart part, Runnable then) {
+    endOwnAttempt(id);
+    new BeforeCommit(id, part, then).attempt();
   }
 
   /// Reads the newest state of some keys, at a moment at which no transaction has locked them.
@@ -161,7 +190,12 @@ public final class LockWaits {
 
     abstract void attempt();
 
-    abstract Footprint keys();
+    /// The keys that the request claims if it has to wait again; null if it claims none.
+    abstract @Nullable Footprint keys();
+
+    long patienceNanos() {
+      return group.timeoutNanos();
+    }
 
     final void await(TransactionId by) {
       if (waiting.size() >= MAX_WAITING || isLate()) {
@@ -186,10 +220,11 @@ public final class LockWaits {
       if (node.now() - claimedAt >= Notices.CLAIM_NANOS) {
         releaseClaim();
       }
-      if (release == null && claims < MAX_CLAIMS) {
+      var keys = release == null && claims < MAX_CLAIMS ? keys() : null;
+      if (keys != null) {
         claims++;
         claimedAt = node.now();
-        release = notices.publish(new Notice.Claim(keys()));
+        release = notices.publish(new Notice.Claim(keys));
       }
     }
 
@@ -202,7 +237,7 @@ public final class LockWaits {
     }
 
     final boolean isLate() {
-      return node.now() - since >= group.timeoutNanos();
+      return node.now() - since >= patienceNanos();
     }
 
     final void giveUp() {
@@ -259,11 +294,45 @@ public final class LockWaits {
     }
   }
 
+  private final class BeforeCommit extends Waiter<Outcome> {
+    private final TransactionId id;
+    private final TransactionPart part;
+
+    BeforeCommit(TransactionId id, TransactionPart part, Runnable then) {
+      super(LOCKED, CallTimer.NONE, _ -> then.run());
+      this.id = id;
+      this.part = part;
+    }
+
+    @Override
+    @Nullable Footprint keys() {
+      return null;
+    }
+
+    @Override
+    long patienceNanos() {
+      return BEFORE_COMMIT_NANOS;
+    }
+
+    @Override
+    void attempt() {
+      var by = store.transactions().hasVotedYes(id) ? id : store.transactions().lockOn(id, part);
+      if (by == null) {
+        giveUp();
+      } else {
+        await(by);
+      }
+    }
+  }
+
   private final class Proposal extends Waiter<Outcome> implements Callback<Outcome> {
     private final Bytes command;
     private final Charge charge;
     private final BooleanSupplier isWanted;
     private final Callback<Outcome> call;
+
+    /// Whether the lock that the command has met last is on its sequence number, and not on keys.
+    private boolean awaitsNumber;
 
     Proposal(Bytes command, BooleanSupplier isWanted, Caller caller, Callback<Outcome> call) {
       super(LOCKED, caller.timer(), call::onResult);
@@ -274,8 +343,8 @@ public final class LockWaits {
     }
 
     @Override
-    Footprint keys() {
-      return CommandTable.actionOf(command).footprint();
+    @Nullable Footprint keys() {
+      return awaitsNumber ? null : CommandTable.actionOf(command).footprint();
     }
 
     @Override
@@ -293,9 +362,24 @@ public final class LockWaits {
       timer.enterAt(Phase.APPLYING, group.replica().ownBatchBegunAt());
       timer.enter(Phase.OTHER);
       if (outcome instanceof Outcome.Locked(var by)) {
+        awaitsNumber = hasNumberOf(by);
+        if (awaitsNumber) {
+          endOwnAttempt(by);
+        }
         await(by);
       } else {
         end(outcome);
+      }
+    }
+
+    private boolean hasNumberOf(TransactionId id) {
+      try {
+        var decoded = CommandTable.decode(command);
+        return id.coordinator() == group.number()
+            && id.session() == decoded.session()
+            && id.number() == decoded.sequence();
+      } catch (MalformedException e) {
+        throw new InvariantException("a malformed command has met a lock: " + e.getMessage());
       }
     }
 

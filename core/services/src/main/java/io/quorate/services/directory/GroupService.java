@@ -33,6 +33,7 @@ import io.quorate.store.cluster.directory.GroupSetup;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.TransactionId;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -185,31 +186,39 @@ public final class GroupService {
             ? () ->
                 served.afterBarrier(reply, () -> deleteByForce(change, request.getName(), reply))
             : () -> deleteIfIdle(change, request.getName(), reply);
-    change.begin(served, whenDeleted(reply), delete);
+    change.begin(served, whenDeleted(List.of(), reply), delete);
   }
 
   private void deleteIfIdle(NumberedChange change, String name, Rpc.Reply reply) {
     // A plain deletion takes effect when the group closes. The node finishes it on its own
     // authority, even if the caller loses its rights meanwhile.
     boolean isPlain = change.sequence() == null;
-    var close =
-        isPlain ? Command.of(TransactionCommands.CLOSE, Bytes.EMPTY) : suspension(change, false);
+    var suspend = suspension(change, false);
+    var close = isPlain ? Command.of(TransactionCommands.CLOSE, Bytes.EMPTY) : suspend;
     groups.find(
         name,
         reply::fail,
         services -> {
           if (services == null) {
             reply.fail(Failure.GROUP_NOT_FOUND);
+            return;
+          }
+          long since = served.node().now();
+          Runnable remove =
+              () ->
+                  remove(
+                      isPlain ? NumberedChange.OF_NODE : change,
+                      name,
+                      services.number(),
+                      List.of(),
+                      reply);
+          Runnable closing =
+              () -> endTransactions(change.caller(), services, close, since, reply, remove);
+          if (isPlain && FeatureLevel.VOTES.isReachedAt(services.store().featureLevel())) {
+            // A group that keeps voting may never be idle, so it is suspended first.
+            endTransactions(change.caller(), services, suspend, since, reply, closing);
           } else {
-            endTransactions(
-                change.caller(),
-                services,
-                close,
-                served.node().now(),
-                reply,
-                () ->
-                    remove(
-                        isPlain ? NumberedChange.OF_NODE : change, name, services.number(), reply));
+            closing.run();
           }
         });
   }
@@ -269,20 +278,22 @@ public final class GroupService {
             entry.number(),
             command,
             reply,
-            () -> remove(change, name, entry.number(), reply))
+            dropped -> remove(change, name, entry.number(), dropped, reply))
         .begin();
   }
 
-  private void remove(NumberedChange change, String name, int group, Rpc.Reply reply) {
+  private void remove(
+      NumberedChange change, String name, int group, List<TransactionId> dropped, Rpc.Reply reply) {
     propose(
         change,
         Command.of(GroupChanges.DELETE, GroupDeletion.CODEC.encode(new GroupDeletion(name, group))),
-        whenDeleted(reply));
+        whenDeleted(dropped, reply));
   }
 
-  private Callback<Outcome> whenDeleted(Rpc.Reply reply) {
-    return whenDone(
-        reply, header -> reply.complete(DeleteGroupResponse.newBuilder().setHeader(header)));
+  private Callback<Outcome> whenDeleted(List<TransactionId> dropped, Rpc.Reply reply) {
+    var response = DeleteGroupResponse.newBuilder();
+    dropped.forEach(id -> response.addDroppedTransactions(id.toString()));
+    return whenDone(reply, header -> reply.complete(response.setHeader(header)));
   }
 
   private void propose(NumberedChange change, Command command, Callback<Outcome> call) {

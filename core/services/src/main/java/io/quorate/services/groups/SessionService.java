@@ -233,6 +233,13 @@ public final class SessionService {
       Consumer<Outcome> then) {
     var call = ServedGroup.replyTo(reply, then);
     var command = command(type, sequence, Bytes.EMPTY);
+    if (!stored().contains(command.session())
+        && served.store().transactions().lockOnNumber(command.session(), command.sequence())
+            != null) {
+      // The session has ended, but its transaction may still commit. The answer waits for that.
+      served.propose(caller, command, call);
+      return;
+    }
     admit(
         sequence.session(),
         call,

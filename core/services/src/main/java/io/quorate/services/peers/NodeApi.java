@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
 import io.quorate.consensus.Entry;
 import io.quorate.store.etcd.hash.Piece;
 import io.quorate.store.etcd.request.Outcome;
@@ -48,7 +49,7 @@ public final class NodeApi {
           OutcomeCodec.CODEC);
 
   /// Checks that a group has room for its part of a transaction.
-  public static final NodeMethod<Inspection, Step.Holds> INSPECT =
+  public static final NodeMethod<Inspection, Step.Inspected> INSPECT =
       new NodeMethod<>(
           "node/Inspect",
           Codec.of(
@@ -60,9 +61,7 @@ public final class NodeApi {
               in ->
                   new Inspection(
                       in.u32(), TransactionId.CODEC.read(in), TransactionPart.CODEC.read(in))),
-          Codec.of(
-              (holds, out) -> out.raw(Bytes.utf8(holds.name())),
-              in -> named(Step.Holds.values(), REST.read(in).toUtf8())));
+          Codec.of(NodeApi::write, NodeApi::readInspected));
 
   /// Asks for the status of a group by its name.
   public static final NodeMethod<String, GroupStatus> GROUP_STATUS =
@@ -127,6 +126,24 @@ public final class NodeApi {
               in -> new Cut.Report(named(Cut.State.values(), in.string()), in.count())));
 
   private NodeApi() {}
+
+  /// A node of version 0.9.0 sends and expects only the name of what the transaction holds. So the
+  /// longer form begins with a zero byte, and is sent only by a group that can vote.
+  private static void write(Step.Inspected found, WireWriter out) {
+    if (found.canVote()) {
+      out.u8(0);
+      out.varint(found.since());
+    }
+    out.raw(Bytes.utf8(found.holds().name()));
+  }
+
+  private static Step.Inspected readInspected(WireReader in) throws MalformedException {
+    var all = REST.read(in);
+    var rest = new WireReader(all);
+    long since = rest.u8() == 0 ? rest.count() : 0;
+    var name = since == 0 ? all : REST.read(rest);
+    return new Step.Inspected(named(Step.Holds.values(), name.toUtf8()), since);
+  }
 
   private static GroupStatus readStatus(WireReader in) throws MalformedException {
     try {

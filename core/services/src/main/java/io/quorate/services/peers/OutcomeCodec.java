@@ -1,6 +1,5 @@
 package io.quorate.services.peers;
 
-import io.quorate.api.errors.Failure;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
@@ -41,18 +40,10 @@ public final class OutcomeCodec {
     int kind = in.u8();
     return switch (kind) {
       case 1 -> new Outcome.Done(in.u64(), in.bytes());
-      case 2 -> new Outcome.Failed(failure(in.string()));
+      case 2 -> Outcome.Failed.named(in.string());
       case 3 -> new Outcome.Settled(read(in), in.bool());
       case 4 -> new Outcome.Locked(TransactionId.CODEC.read(in));
       default -> throw new MalformedException("unknown kind of outcome: " + kind);
     };
-  }
-
-  private static Failure failure(String name) throws MalformedException {
-    try {
-      return Failure.valueOf(name);
-    } catch (IllegalArgumentException e) {
-      throw new MalformedException("unknown failure: " + name);
-    }
   }
 }

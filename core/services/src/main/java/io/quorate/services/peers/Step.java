@@ -5,6 +5,7 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.commit.Attempt;
 import io.quorate.store.etcd.notice.Notice;
 import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.SeenRange;
@@ -30,6 +31,14 @@ public sealed interface Step {
   /// given keys, have ended.
   record AwaitClaims(Footprint keys) implements Step {}
 
+  /// Like [AwaitClaims], but then also waits a short time for the locks on the keys of a part, and
+  /// for an earlier attempt of the transaction.
+  record AwaitLocks(TransactionId id, TransactionPart part) implements Step {}
+
+  /// Asks one replica for its verdict on an attempt, without a quorum. The answer is empty if it
+  /// has none.
+  record RecallVote(Attempt attempt) implements Step {}
+
   /// Confirms, after a read barrier, that none of the keys that the transaction has read has
   /// changed or is locked.
   record Confirm(List<SeenRange> reads) implements Step {}
@@ -51,29 +60,40 @@ public sealed interface Step {
   /// [Settle], but 0 only means that this replica knows no decision.
   record Recall(TransactionId id, int participant) implements Step {}
 
-  /// Asks one replica of a coordinator for all its decisions to commit, without a quorum.
+  /// Asks one replica for all its decisions to commit, without a quorum.
   record RecallAll() implements Step {}
 
   /// Asks for the open transactions of a group, after a barrier if the group has a leader.
   record ListOpen() implements Step {}
 
-  /// A prepare that its coordinator has decided to commit.
+  /// A prepare of a transaction that has committed.
   ///
   /// @param isOverdue whether the participant should commit the prepare now, if it still holds it
   record Decided(TransactionId id, long position, boolean isOverdue) {}
+
+  /// A group's answer to the inspection of a transaction.
+  ///
+  /// @param since the log index that the replica has applied; 0 if its feature level has no votes
+  record Inspected(Holds holds, long since) {
+    public boolean canVote() {
+      return since > 0;
+    }
+  }
 
   /// What a transaction holds in a group. The names are sent between nodes.
   enum Holds {
     NOTHING,
     /// The transaction holds no locks in the group, and the group is paused, or requests that wait
-    /// for locks have claimed some of its keys.
+    /// for locks have claimed some of its keys. A group that votes also reports locks in this way.
     NOTHING_BESIDE_CLAIMS,
     SOME_LOCKS,
     /// The transaction has reserved all keys that it uses in this group.
-    RESERVATION;
+    RESERVATION,
+    /// The group has voted yes on an attempt that has not ended.
+    EARLIER_ATTEMPT;
 
     public boolean hasLocks() {
-      return this == SOME_LOCKS || this == RESERVATION;
+      return this != NOTHING && this != NOTHING_BESIDE_CLAIMS;
     }
   }
 
@@ -118,6 +138,15 @@ public sealed interface Step {
         TransactionId.CODEC.write(id, out);
         TransactionPart.CODEC.write(part, out);
       }
+      case AwaitLocks(var id, var part) -> {
+        out.u8(12);
+        TransactionId.CODEC.write(id, out);
+        TransactionPart.CODEC.write(part, out);
+      }
+      case RecallVote(var attempt) -> {
+        out.u8(13);
+        Attempt.CODEC.write(attempt, out);
+      }
       case ListOpen _ -> out.u8(9);
       case RecallAll _ -> out.u8(10);
       case Recall(var id, int participant) -> {
@@ -154,6 +183,8 @@ public sealed interface Step {
       case 9 -> new ListOpen();
       case 10 -> new RecallAll();
       case 11 -> new Explain(TransactionId.CODEC.read(in), TransactionPart.CODEC.read(in));
+      case 12 -> new AwaitLocks(TransactionId.CODEC.read(in), TransactionPart.CODEC.read(in));
+      case 13 -> new RecallVote(Attempt.CODEC.read(in));
       default -> throw new MalformedException("unknown step of a transaction: " + kind);
     };
   }

@@ -7,8 +7,8 @@ import io.quorate.consensus.Era;
 import io.quorate.replica.apply.TailReplay;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.KvStore;
-import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.VoteCommands;
 import io.quorate.store.state.apply.CommandTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,13 +89,16 @@ final class LastState {
   }
 
   /// Whether a command decides a transaction for other groups. Such a command is not replayed,
-  /// because other groups must not follow a decision that this group may still replace with an
-  /// abort.
+  /// because other groups must not follow a decision that this group may still replace with
+  /// another.
   private static boolean decidesForOthers(Bytes encoded) {
     try {
       var command = CommandTable.decode(encoded);
-      return command.type() == TransactionCommands.DECIDE
-          && !Decide.CODEC.decode(command.request()).participants().isEmpty();
+      return switch (command.decodedRequest()) {
+        case Decide decide -> !decide.participants().isEmpty();
+        case VoteCommands.End end -> end.decides();
+        case null, default -> false;
+      };
     } catch (MalformedException e) {
       return false; // a malformed command has no effect
     }

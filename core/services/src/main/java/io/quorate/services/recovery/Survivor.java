@@ -26,10 +26,7 @@ import io.quorate.services.groups.KvStores;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
-import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.commit.SurvivingDecisions;
-import io.quorate.store.etcd.commit.TransactionCommands;
-import io.quorate.store.etcd.commit.TransactionCommands.Finish;
 import io.quorate.store.etcd.commit.Transactions;
 import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.state.snapshot.SnapshotReader;
@@ -173,14 +170,14 @@ public final class Survivor {
   private void finishTransactions() {
     var all = new TreeMap<Integer, Transactions>();
     groups.forEach((number, group) -> all.put(number, group.store.transactions()));
-    groups.forEach((number, group) -> {
-      for (var finish : SurvivingDecisions.finishes(number, all)) {
-        group.replay.append(
-            Command.of(TransactionCommands.FINISH, Finish.CODEC.encode(finish)).encode());
-        committed += finish.position() == 0 ? 0 : 1;
-        dropped += finish.position() == 0 ? 1 : 0;
-      }
-    });
+    SurvivingDecisions.endings(all)
+        .forEach((number, endings) -> {
+          for (var ending : endings) {
+            group(number).replay.append(ending.command().encode());
+            committed += ending.commits() ? 1 : 0;
+            dropped += ending.commits() ? 0 : 1;
+          }
+        });
   }
 
   private Replayed group(int number) {

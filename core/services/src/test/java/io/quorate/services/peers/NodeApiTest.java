@@ -26,7 +26,14 @@ class NodeApiTest {
   void messagesKeepTheirEncoding() throws MalformedException {
     assertEncoding(
         NodeApi.STEP.request(), new NodeApi.StepRequest(2, new Step.ListOpen()), hex("0000000209"));
-    assertEncoding(NodeApi.INSPECT.answer(), Step.Holds.SOME_LOCKS, Bytes.utf8("SOME_LOCKS"));
+    assertEncoding(
+        NodeApi.INSPECT.answer(),
+        new Step.Inspected(Step.Holds.SOME_LOCKS, 0),
+        Bytes.utf8("SOME_LOCKS"));
+    assertEncoding(
+        NodeApi.INSPECT.answer(),
+        new Step.Inspected(Step.Holds.NOTHING, 9),
+        hex("0009").concat(Bytes.utf8("NOTHING")));
     assertEncoding(NodeApi.GROUP_STATUS.request(), "orders", Bytes.utf8("orders"));
     assertEncoding(NodeApi.WHO_IS_UP.answer(), List.of(7L), hex("010000000000000007"));
     assertEncoding(

@@ -148,7 +148,7 @@ public final class Call<Q, A> {
   }
 
   public Call<Q, A> reading(ReadLevel level) {
-    level.addTo(metadata, task.group().history().seenRevision());
+    level.addTo(metadata, task.group().history().readFloor());
     return this;
   }
 

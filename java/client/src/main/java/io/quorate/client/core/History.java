@@ -11,18 +11,37 @@ public final class History {
 
   private volatile long seenRevision;
 
+  /// The lowest revision that the client's last early commit can get; 0 if it has made none. It is
+  /// kept apart from the seen revision, because the group may not have reached it yet, which would
+  /// look as if its data were replaced.
+  private long earlyRevision;
+
   History(Task life) {
     this.life = life;
   }
 
-  /// The highest revision that a response or event has shown. Sequential reads see at least this
-  /// revision. Any thread may call this.
+  /// The highest revision that a response or event has shown. Any thread may call this.
   public long seenRevision() {
     return seenRevision;
   }
 
   public void onSeen(long revision) {
     seenRevision = Math.max(seenRevision(), revision);
+  }
+
+  /// Notes the least revision in the early answer to a commit.
+  public void onEarlyCommit(long leastRevision) {
+    earlyRevision = Math.max(earlyRevision, leastRevision);
+  }
+
+  long earlyRevision() {
+    return earlyRevision;
+  }
+
+  /// The revision that a sequential read waits for. A replica that has reached it has applied each
+  /// commit of this client, or has locked its keys.
+  long readFloor() {
+    return Math.max(seenRevision, earlyRevision);
   }
 
   /// Runs an action if this history ends, or the client stops, before a promise has ended.

@@ -1,5 +1,6 @@
 package io.quorate.client.core;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.DeleteRangeRequest;
@@ -57,6 +58,16 @@ public final class KeyValueCalls {
     return writes(request)
         ? write(task, KVGrpc.getTxnMethod(), request)
         : read(task, KVGrpc.getTxnMethod(), request);
+  }
+
+  /// Returns a revision that has all completed writes of a range, including the commits that were
+  /// answered early. The range stands in a branch that does not run, so the node waits for its
+  /// locks without reading its keys.
+  static Promise<Long> revisionAfterCommits(Task task, ByteString key, ByteString rangeEnd) {
+    var range = RangeRequest.newBuilder().setKey(key).setRangeEnd(rangeEnd).setCountOnly(true);
+    var probe = TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestRange(range));
+    return task.read(KVGrpc.getTxnMethod(), probe.build())
+        .map(response -> response.getHeader().getRevision());
   }
 
   public static <Q, A> Promise<A> write(Task task, MethodDescriptor<Q, A> method, Q request) {

@@ -8,6 +8,7 @@ import io.quorate.api.mvcc.Event;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a [RangeCopy] in step with the store, until its task is cancelled. It loads the range and
@@ -72,6 +73,7 @@ public final class RangeFollower {
   private @Nullable ResumingWatch watch;
   private Loop.Timer expiry = Loop.Timer.NONE;
   private Loop.Timer progressRetry = Loop.Timer.NONE;
+  private long checkedEarlyRevision;
   private boolean isReportedCurrent;
   private boolean isFailing;
 
@@ -127,14 +129,38 @@ public final class RangeFollower {
 
   /// Completes when the copy has all writes that were completed before this call.
   public Promise<Done> sync(Task task) {
+    return sync(
+        task, () -> KeyValueCalls.revisionAfterCommits(task, range.getKey(), range.getRangeEnd()));
+  }
+
+  /// Confirms that the copy is current. It waits for the locks of transactions only after an early
+  /// commit of this client, because that wait holds up the transactions of a busy range.
+  private Promise<Done> check(Task task) {
+    long early = task.group().history().earlyRevision();
+    if (early != checkedEarlyRevision) {
+      return sync(task)
+          .map(done -> {
+            checkedEarlyRevision = early;
+            return done;
+          });
+    }
+    // The probe reads a key of the range, because the user may have no right to read other keys.
+    var probe = RangeRequest.newBuilder().setKey(range.getKey()).setCountOnly(true).build();
+    return sync(
+        task,
+        () ->
+            task.read(KVGrpc.getRangeMethod(), probe)
+                .map(found -> found.getHeader().getRevision()));
+  }
+
+  /// @param newest sends a linearizable read, and returns its revision
+  private Promise<Done> sync(Task task, Supplier<Promise<Long>> newest) {
     var sent = Instants.now(task.core().loop());
     var history = task.group().history();
     long known = isOfThisHistory() ? copy.revision() : 0;
-    // The probe reads a key of the range, because the user may have no right to read other keys.
-    var probe = RangeRequest.newBuilder().setKey(range.getKey()).setCountOnly(true).build();
-    return task.read(KVGrpc.getRangeMethod(), probe)
-        .then(response -> {
-          long revision = response.getHeader().getRevision();
+    return newest
+        .get()
+        .then(revision -> {
           if (revision < known && history.equals(task.group().history())) {
             task.group().onRevisionFallen(revision, known);
           }
@@ -181,7 +207,7 @@ public final class RangeFollower {
 
   private void checkLater() {
     life.after(
-        maxAge / CHECKS_PER_MAX_AGE, () -> sync(life.restarted()).whenEnded(this::checkLater));
+        maxAge / CHECKS_PER_MAX_AGE, () -> check(life.restarted()).whenEnded(this::checkLater));
   }
 
   private void confirm(Instants time) {

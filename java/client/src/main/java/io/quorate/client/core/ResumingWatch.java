@@ -85,8 +85,23 @@ public final class ResumingWatch {
 
           watch.begun.complete(Done.DONE);
         });
-    watch.open(task);
+    if (watch.next == 0 && task.group().history().earlyRevision() > 0) {
+      watch.openAfterCommits();
+    } else {
+      watch.open(task);
+    }
     return watch;
+  }
+
+  /// Opens the watch behind this client's early commits, which the group may not have applied yet.
+  private void openAfterCommits() {
+    KeyValueCalls.revisionAfterCommits(task, create.getKey(), create.getRangeEnd())
+        .handle(
+            revision -> {
+              next = revision + 1;
+              open(task);
+            },
+            why -> onFailure(why, why.isOverload()));
   }
 
   /// Returns a promise that completes when the watch's first revision is known, or when the watch

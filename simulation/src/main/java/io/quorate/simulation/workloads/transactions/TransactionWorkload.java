@@ -184,6 +184,7 @@ public final class TransactionWorkload implements Workload {
     private View someView() {
       var view = View.DEFAULT.within((long) (draw.magnitude(30, 3_000) * MILLISECOND));
       view = view.writingOnce(draw.chance(0.8));
+      view = draw.chance(0.4) ? view.committingEarly() : view;
       return draw.chance(0.2)
           ? view.reading(draw.pick(List.of(ReadLevel.SEQUENTIAL, ReadLevel.EVENTUAL)))
           : view;

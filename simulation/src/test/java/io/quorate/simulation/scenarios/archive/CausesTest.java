@@ -4,6 +4,8 @@ import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.Node;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
+import io.quorate.store.etcd.request.TransactionId;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +34,7 @@ class CausesTest extends ArchiveScenario {
   }
 
   @Test
-  void decisionWaitsForItsPrepare() throws Exception {
+  void commitWaitsForTheVoteOfAParticipant() throws Exception {
     start(ONE_BASE);
     stall(ZAB);
     done(commit(0, writing("a", "k", "1"), writing("b", "k", "1")));
@@ -42,10 +44,65 @@ class CausesTest extends ArchiveScenario {
   }
 
   @Test
-  void commitWaitsForItsDecision() throws Exception {
+  void commitWaitsForTheVoteOfTheCoordinator() throws Exception {
     start(ONE_BASE);
     stall(PAXOS);
     done(commit(0, writing("a", "k", "1"), writing("b", "k", "1")));
+    resume();
+
+    assertEachMarkIsOneOf("", "a=1 b=1");
+  }
+
+  @Test
+  void votesOfAllGroupsAreACommit() throws Exception {
+    start(ONE_BASE);
+    world.run(SECOND / 2);
+    // The calls that are waiting for entries still get the votes, but no later call gets an end.
+    backup.stall(group -> group == PAXOS || group == ZAB);
+    var attempt = nextAttempt();
+    vote(attempt, PAXOS);
+    vote(attempt, ZAB);
+    world.run(5 * SECOND);
+
+    assertThat(lastValues()).isEqualTo("a=voted b=voted");
+  }
+
+  @Test
+  void commitIsKeptUntilAllGroupsHaveAppliedIt() throws Exception {
+    start(ONE_BASE);
+    world.run(SECOND / 2);
+    backup.stall(group -> group == ZAB);
+    done(commit(0, writing("a", "k", "1"), writing("b", "k", "1")));
+    world.run(5 * SECOND);
+    assertThat(scenario.store(world.host(0), PAXOS).transactions().isIdle()).isTrue();
+
+    assertThat(lastValues()).isEqualTo("a=1 b=1");
+  }
+
+  // The next three tests archive the two-phase commits of version 0.9.0.
+
+  private void commitInTwoPhases() throws Exception {
+    long position = prepare(writing("b", "k", "1"));
+    decide(position, writing("a", "k", "1"));
+    var id = new TransactionId(PAXOS, session.number(), number);
+    propose(ZAB, new Finish(id, position).command().encode());
+  }
+
+  @Test
+  void decisionWaitsForItsPrepare() throws Exception {
+    start(ONE_BASE);
+    stall(ZAB);
+    commitInTwoPhases();
+    resume();
+
+    assertEachMarkIsOneOf("", "a=1 b=1");
+  }
+
+  @Test
+  void commitWaitsForItsDecision() throws Exception {
+    start(ONE_BASE);
+    stall(PAXOS);
+    commitInTwoPhases();
     resume();
 
     assertEachMarkIsOneOf("", "a=1 b=1");

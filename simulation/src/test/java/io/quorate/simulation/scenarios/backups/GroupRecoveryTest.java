@@ -16,8 +16,6 @@ import io.quorate.api.AuthRoleAddResponse;
 import io.quorate.api.AuthRoleGrantPermissionRequest;
 import io.quorate.api.AuthRoleGrantPermissionResponse;
 import io.quorate.api.DeleteRangeRequest;
-import io.quorate.api.LeaseGrantRequest;
-import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.LeaseTimeToLiveRequest;
 import io.quorate.api.LeaseTimeToLiveResponse;
 import io.quorate.api.RangeRequest;
@@ -34,28 +32,22 @@ import io.quorate.api.quorate.EndRestoreRequest;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.GroupsGrpc;
-import io.quorate.api.quorate.OpenSessionRequest;
-import io.quorate.api.quorate.OpenSessionResponse;
-import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.api.quorate.RecoverGroupResponse;
 import io.quorate.api.quorate.RestoreResponse;
 import io.quorate.api.quorate.ZoneNames;
 import io.quorate.base.Bytes;
 import io.quorate.client.core.AdminSessions;
 import io.quorate.client.core.View;
-import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.trials.RecoveryTrial;
 import io.quorate.simulation.workloads.clients.ClientNetwork;
 import io.quorate.simulation.workloads.clients.SimulatedClient;
 import io.quorate.simulation.world.AdminCall;
-import io.quorate.simulation.world.AdminCalls;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.GroupUpload;
 import io.quorate.simulation.world.Site;
@@ -73,92 +65,17 @@ import io.quorate.store.state.snapshot.PartWriter;
 import io.quorate.store.storage.mvcc.Meta;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Five nodes, on which the placed groups `a` and `b` lose their quorums. `default` keeps its own.
-class GroupRecoveryTest {
+class GroupRecoveryTest extends LostGroups {
   /// The revision floor of a group that is recovered when the simulated clock starts.
   private static final long FLOOR = 365 * 86_400 * 100_000L;
 
   /// The number of the first recovered group.
   private static final int RECOVERED = 4;
-
-  private final ChangeScenario scenario = new ChangeScenario(5, Raft.PROTOCOL);
-  private final AdminCalls calls = scenario.calls;
-
-  private void place(int replicasOfA, int replicasOfB) {
-    scenario.cluster.useZones(600 * SECOND);
-    scenario.cluster.found(
-        ChangeScenario.groups(Raft.PROTOCOL), Map.of("a", replicasOfA, "b", replicasOfB));
-    scenario.world.run(5 * SECOND);
-    scenario.settle();
-    scenario.write(scenario.site(1));
-    scenario.cluster.checker.allowDeletions(GROUP_A);
-  }
-
-  private List<Site> with(int group) {
-    return scenario.voters(group).stream()
-        .map(node -> requireNonNull(scenario.cluster.siteOf(node)))
-        .toList();
-  }
-
-  private List<Site> running() {
-    return scenario.cluster.sites(Site.Use.MEMBER).stream()
-        .filter(site -> site.host.isUp())
-        .toList();
-  }
-
-  private Site without(int group) {
-    return running().stream().filter(site -> !with(group).contains(site)).toList().getFirst();
-  }
-
-  /// Switches off the voters of a group from a place in its list on.
-  private List<Site> lose(int group, int from) {
-    scenario.world.run(SECOND / 2); // until the followers have applied all entries
-    var lost = with(group).subList(from, with(group).size());
-    lost.forEach(site -> site.host.switchOff());
-    return lost;
-  }
-
-  private AdminCall<RecoverGroupResponse> begin(Site at, RecoverGroupRequest.Builder request) {
-    return calls.call(
-        at, "default", "quorate.v1.Groups/Recover", request, RecoverGroupResponse.parser());
-  }
-
-  private static RecoverGroupRequest.Builder of(String group) {
-    return RecoverGroupRequest.newBuilder().setName(group);
-  }
-
-  private AdminCall<RecoverGroupResponse> end(AdminCall<RecoverGroupResponse> call) {
-    scenario.until("the recovery ends", call::isOver);
-    return call;
-  }
-
-  private AdminCall<RecoverGroupResponse> recover(Site at, RecoverGroupRequest.Builder request) {
-    scenario.world.run(3 * SECOND);
-    return end(begin(at, request));
-  }
-
-  private RecoverGroupResponse recover(String group) {
-    var done = recover(running().getFirst(), of(group)).response();
-    scenario.world.run(SECOND / 2); // until all nodes have heard of it
-    return done;
-  }
-
-  private Map<String, KeyValue> content(String group) {
-    var content = new TreeMap<String, KeyValue>();
-    calls
-        .await(calls.readAll(running().getFirst(), group))
-        .getKvsList()
-        .forEach(kv -> content.put(kv.getKey().toStringUtf8(), kv));
-    return content;
-  }
 
   private GroupDirectory directory(Site at) {
     return scenario.cluster.machines.of(at.host, Node.DEFAULT_GROUP).groups();
@@ -283,28 +200,6 @@ class GroupRecoveryTest {
         .isEqualTo(applied);
     scenario.world.run(5 * SECOND);
     assertThat(scenario.cluster.machines.hasData(survivor.host, GROUP_A)).isFalse();
-  }
-
-  /// Leaves one follower of `a`, which has acknowledged a write and has heard nothing since.
-  private Site followerWithAnUnappliedEntry(Consumer<Site> write) {
-    scenario.world.run(3 * SECOND);
-    var voters = with(GROUP_A);
-    var leader =
-        voters.stream()
-            .filter(site -> scenario.group(site, GROUP_A).isLeader())
-            .toList()
-            .getFirst();
-    var followers = voters.stream().filter(site -> !site.equals(leader)).toList();
-    var survivor = followers.getFirst();
-    followers.stream().skip(1).forEach(site -> site.host.switchOff());
-    scenario.world.network().slow(leader.host.id(), survivor.host.id(), SECOND / 20);
-    write.accept(leader);
-    leader.host.switchOff();
-    survivor.host.switchOff();
-    scenario.world.run(SECOND);
-    survivor.host.switchOn();
-    scenario.world.run(3 * SECOND);
-    return survivor;
   }
 
   /// The old voters reach all nodes, but cannot catch up with `default`.
@@ -710,21 +605,13 @@ class GroupRecoveryTest {
     assertThat(content("a")).containsKey("later");
   }
 
-  // Transactions: `a` coordinates, and `b` takes part.
+  // Two-phase commits of version 0.9.0: `a` coordinates, and `b` takes part.
 
   /// A transaction that is prepared in `b`.
   private record Open(TransactionId id, long position) {}
 
   private Open prepare(GroupPart.Builder inB) {
-    var at = with(GROUP_A).getFirst();
-    var grant = LeaseGrantRequest.newBuilder().setTTL(600).setID(1);
-    calls.await(
-        calls.call(at, "a", "etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.parser()));
-    var open = OpenSessionRequest.newBuilder().setLeaseId(1);
-    var session =
-        calls.await(
-            calls.call(at, "a", "quorate.v1.Sessions/Open", open, OpenSessionResponse.parser()));
-    var id = new TransactionId(GROUP_A, SessionId.parse(session.getSession()).number(), 1);
+    var id = newTransaction();
     var command =
         Command.of(
             TransactionCommands.PREPARE, Prepare.CODEC.encode(new Prepare(id, 0, part(inB))));
@@ -748,14 +635,6 @@ class GroupRecoveryTest {
     scenario.propose(at, GROUP_A, command.encode());
   }
 
-  private void assertEnded(boolean isCommitted) {
-    scenario.world.run(5 * SECOND);
-    for (var group : List.of("a", "b")) {
-      assertThat(content(group).containsKey("both")).as(group).isEqualTo(isCommitted);
-      calls.await(calls.put(running().getFirst(), group, "both", "unlocked"));
-    }
-  }
-
   @Test
   void participantGetsTheDecisionOfALostCoordinator() {
     place(2, 2);
@@ -763,12 +642,6 @@ class GroupRecoveryTest {
     lose(GROUP_A, 1);
     recover("a");
     assertEnded(true);
-  }
-
-  private AdminCall<?> deleteByForce(String group) {
-    var call = calls.delete(running().getFirst(), group, true);
-    scenario.until("the deletion ends", call::isOver);
-    return call;
   }
 
   @Test

@@ -14,6 +14,8 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
+import io.quorate.client.core.View;
+import io.quorate.client.core.recipes.BufferedTransaction;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
@@ -90,6 +92,27 @@ class LevelGateTest {
         .setKey(ByteString.copyFromUtf8("key"))
         .setValue(ByteString.copyFromUtf8(value))
         .build();
+  }
+
+  /// The lost node keeps the cluster at the level of the previous release, as in a rolling upgrade.
+  @Test
+  void transactionTakesTwoPhasesUntilItsGroupsCanVote() {
+    var old = new OldCluster(3, Raft.PROTOCOL);
+    old.world.host(2).crash(Loss.EVERYTHING);
+    old.scenario.serve();
+    old.world.run(5 * SECOND);
+    old.create(0, "other", "zab");
+    var client = old.scenario.client(old.world.hosts().subList(0, 2));
+    var transaction = new BufferedTransaction();
+    transaction.put("default", putOf("both"));
+    transaction.put("other", putOf("both"));
+
+    var commit = client.call(View.DEFAULT.committingEarly(), transaction::commit);
+    old.scenario.until(commit::hasEnded, 10 * SECOND);
+
+    assertThat(old.levels()).containsOnly((long) FeatureLevel.OLDEST_PEER);
+    assertThat(transaction.revisions()).containsOnlyKeys("default", "other");
+    assertThat(List.of(old.get(0, "default"), old.get(1, "other"))).containsOnly("both");
   }
 
   @Test

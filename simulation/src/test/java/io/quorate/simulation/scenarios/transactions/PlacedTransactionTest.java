@@ -92,6 +92,26 @@ class PlacedTransactionTest {
     }
   }
 
+  /// The messages to the participant are slow, so that each step reaches the coordinator first.
+  private void voteOnlyInCoordinator() {
+    scenario.world.network().slow(coordinator.host.id(), participant.host.id(), SECOND / 20);
+    commit();
+    scenario.until(
+        "it is prepared", () -> !transactionsAt(coordinator, GROUP_A).holding().isEmpty());
+  }
+
+  private void vote() {
+    voteOnlyInCoordinator();
+    scenario.until(
+        "it is prepared", () -> !transactionsAt(participant, GROUP_B).holding().isEmpty());
+  }
+
+  private void commitOnlyInCoordinator() {
+    vote();
+    scenario.until(
+        "it is decided", () -> !transactionsAt(coordinator, GROUP_A).decisions().isEmpty());
+  }
+
   @Test
   void groupsThatShareNoNodeCommitTogether() {
     commit();
@@ -101,11 +121,7 @@ class PlacedTransactionTest {
 
   @Test
   void decisionOutlastsASilentParticipant() {
-    commit();
-    scenario.until(
-        "it is prepared", () -> !transactionsAt(participant, GROUP_B).holding().isEmpty());
-    scenario.until(
-        "it is decided", () -> !transactionsAt(coordinator, GROUP_A).decisions().isEmpty());
+    commitOnlyInCoordinator();
     participant.host.switchOff();
     scenario.world.run(10 * SECOND);
     assertThat(transactionsAt(coordinator, GROUP_A).decisions()).hasSize(1);
@@ -116,9 +132,7 @@ class PlacedTransactionTest {
 
   @Test
   void prepareOutlastsASilentCoordinator() {
-    commit();
-    scenario.until(
-        "it is decided", () -> !transactionsAt(coordinator, GROUP_A).decisions().isEmpty());
+    commitOnlyInCoordinator();
     var mend = scenario.cut(coordinator, participant);
     scenario.world.run(10 * SECOND);
     assertThat(transactionsAt(participant, GROUP_B).holding()).hasSize(1);
@@ -128,11 +142,22 @@ class PlacedTransactionTest {
   }
 
   @Test
-  void participantAbortsWhatARestartedCoordinatorNeverDecided() {
-    commit();
-    scenario.until(
-        "it is prepared", () -> !transactionsAt(participant, GROUP_B).holding().isEmpty());
+  void votesDecideAlthoughTheDriverNeverHeardThem() {
+    vote();
     scenario.restart(coordinator);
+    assertEnded(true);
+  }
+
+  @Test
+  void driverWithdrawsAfterTwoSecondsWithoutAVote() {
+    voteOnlyInCoordinator();
+    var mend = scenario.cut(coordinator, participant);
+
+    scenario.world.run(3 * SECOND);
+    assertThat(transactionsAt(coordinator, GROUP_A).isIdle()).isTrue();
+    assertThat(answers).containsExactly("answered");
+
+    mend.run();
     assertEnded(false);
   }
 
@@ -148,19 +173,18 @@ class PlacedTransactionTest {
     return scenario.calls.await(list).getTransactionsList();
   }
 
-  /// The node of the commit dies after the prepare, or after the decision.
+  /// The node of the commit dies when only the coordinator has voted, or when only it has
+  /// committed.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void operatorSeesAndEndsATransactionInGroupsThatTheNodeLacks(boolean isDecided) {
-    commit();
-    scenario.until(
-        "it is prepared", () -> !transactionsAt(participant, GROUP_B).holding().isEmpty());
     if (isDecided) {
-      scenario.until(
-          "it is decided", () -> !transactionsAt(coordinator, GROUP_A).decisions().isEmpty());
+      commitOnlyInCoordinator();
+    } else {
+      voteOnlyInCoordinator();
     }
     var mend = scenario.cut(coordinator, participant);
-    scenario.world.run(isDecided ? SECOND / 100 : 0); // the cut drops the commit
+    scenario.world.run(SECOND / 10); // the cut drops the message to the participant
     scenario.restart(coordinator);
     mend.run();
     scenario.world.run(SECOND / 2);
@@ -174,7 +198,7 @@ class PlacedTransactionTest {
           assertThat(status.getPreparedList())
               .containsExactly(
                   PreparedPart.newBuilder()
-                      .setGroup("b")
+                      .setGroup(isDecided ? "b" : "a")
                       .addKeys(TransactionScenario.key("both"))
                       .build());
         });

@@ -15,6 +15,8 @@ import io.quorate.store.etcd.commit.TransactionCommands.Decide;
 import io.quorate.store.etcd.commit.TransactionCommands.Finish;
 import io.quorate.store.etcd.commit.TransactionRecord.Committed;
 import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
+import io.quorate.store.etcd.commit.VoteCommands;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.session.Sessions;
 import io.quorate.store.state.apply.CommandTable;
@@ -34,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | an entry that | waits until |
 /// | --- | --- |
-/// | decides a transaction | each participant has applied its prepare |
-/// | commits a prepare | the coordinator has applied the decision |
+/// | commits after votes | each group has applied its vote |
+/// | decides a two-phase commit | each participant has applied its prepare |
+/// | commits the prepare of a two-phase commit | the coordinator has applied the decision |
 /// | forgets a decision | each participant has committed its prepare |
 /// | names a restored group | that group has all its data |
 /// | follows the data of a restored group | that group has its name |
@@ -76,14 +79,14 @@ final class Causes {
   private static boolean isStepOfCommit(@Nullable CommandType type) {
     return type == TransactionCommands.DECIDE
         || type == TransactionCommands.FINISH
+        || type == VoteCommands.END
         || type == TransactionCommands.FORGET;
   }
 
   private boolean hasCauses(ReplayedGroup group, @Nullable Object request) {
     return switch (request) {
-      case Decide decide ->
-          decide.participants().stream()
-              .allMatch(each -> hasApplied(each.group(), each.position()));
+      case VoteCommands.End end -> arePrepared(end.votes());
+      case Decide decide -> arePrepared(decide.participants());
       case Finish finish -> finish.position() == 0 || isDecided(finish.id());
       case List<?> forgotten ->
           group.store().transactions().decisions().stream()
@@ -100,6 +103,10 @@ final class Causes {
   private boolean holds(int number, Predicate<ReplayedGroup> test) {
     var group = groups.get(number);
     return group == null ? number <= ofDefault.store().groups().lastNumber() : test.test(group);
+  }
+
+  private boolean arePrepared(List<PreparedGroup> prepares) {
+    return prepares.stream().allMatch(each -> hasApplied(each.group(), each.position()));
   }
 
   private boolean hasApplied(int number, long position) {

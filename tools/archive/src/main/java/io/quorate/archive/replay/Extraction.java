@@ -1,5 +1,7 @@
 package io.quorate.archive.replay;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveException;
 import io.quorate.archive.format.BaseIndex;
@@ -9,10 +11,8 @@ import io.quorate.archive.format.FileKind;
 import io.quorate.archive.format.Generation;
 import io.quorate.archive.format.LogPoint;
 import io.quorate.archive.format.MomentId;
-import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.commit.SurvivingDecisions;
-import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.commit.Transactions;
 import io.quorate.store.state.snapshot.StoreSnapshot;
 import io.quorate.store.storage.mvcc.Meta;
@@ -372,9 +372,9 @@ public final class Extraction implements Closeable {
     return highest;
   }
 
-  /// Ends the open transactions across groups: commits each prepared transaction whose decision is
-  /// archived, and drops the others. If only one group is extracted, this does nothing, and the
-  /// restore drops its prepared transactions.
+  /// Ends the open transactions across groups: commits each prepared transaction whose decision or
+  /// votes are archived, and drops the others. If only one group is extracted, this does nothing,
+  /// and the restore drops its prepared transactions.
   public void endTransactions() {
     if (hasEndedTransactions || !replay.hasAllGroups()) {
       return;
@@ -382,13 +382,10 @@ public final class Extraction implements Closeable {
     hasEndedTransactions = true;
     var all = new TreeMap<Integer, Transactions>();
     replay.all().forEach((number, group) -> all.put(number, group.store().transactions()));
+    var endings = SurvivingDecisions.endings(all);
     for (var group : replay.named()) {
       archivedRevisions.put(group.number(), group.store().revision());
-      for (var finish : SurvivingDecisions.finishes(group.number(), all)) {
-        group.append(
-            Command.of(
-                TransactionCommands.FINISH, TransactionCommands.Finish.CODEC.encode(finish)));
-      }
+      requireNonNull(endings.get(group.number())).forEach(each -> group.append(each.command()));
     }
   }
 

@@ -26,6 +26,10 @@ public final class ApplyContext {
     @Nullable TransactionId lockOn(Request.Op request);
 
     @Nullable TransactionId lockOnLease(long id);
+
+    /// A transaction locks its sequence number from its coordinator's yes until its end, because
+    /// the session cannot know the outcome in that time.
+    @Nullable TransactionId lockOnNumber(long session, long number);
   }
 
   /// The changes of a command that scans many keys, which a worker has computed in advance.

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// | on a key that a prepared transaction will write | reading and writing it |
 /// | on keys that a prepared transaction has read | writing them |
 /// | on keys that a transaction has reserved | writing and reserving them |
+/// | on the sequence number of a transaction, in its coordinator | using or settling that number |
 ///
 /// Each query returns the owner of a lock that is in the way, or null. A transaction is not stopped
 /// by its own locks.
@@ -43,6 +44,9 @@ final class KeyLocks {
 
   private final Map<TransactionId, KeySet> reserved = new TreeMap<>();
   private final TreeMap<Long, TreeSet<TransactionId>> leases = new TreeMap<>();
+
+  /// The transactions on which this group has voted yes as their coordinator.
+  private final TreeSet<TransactionId> numbers = new TreeSet<>();
 
   static List<Bytes> writtenKeys(TransactionPart part) {
     var keys = new ArrayList<Bytes>();
@@ -64,6 +68,9 @@ final class KeyLocks {
         prepared
             .leases()
             .forEach(id -> leases.computeIfAbsent(id, key -> new TreeSet<>()).add(by.id()));
+        if (prepared.ballot() != null && prepared.ballot().isInCoordinator()) {
+          numbers.add(by.id());
+        }
       }
       case Reserved reservation -> {
         addReads(reservation.ranges(), by.id());
@@ -98,6 +105,7 @@ final class KeyLocks {
     }
     readRanges.remove(by.id());
     reserved.remove(by.id());
+    numbers.remove(by.id());
   }
 
   private static <K> void remove(
@@ -203,6 +211,14 @@ final class KeyLocks {
       }
     }
     return null;
+  }
+
+  @Nullable TransactionId onNumber(long session, long number) {
+    var id =
+        numbers.isEmpty()
+            ? null
+            : new TransactionId(numbers.first().coordinator(), session, number);
+    return id != null && numbers.contains(id) ? id : null;
   }
 
   /// The owner of a lock that prevents a lease from ending; null if there is none.

@@ -42,6 +42,7 @@ public final class PartCheck {
   private final List<Request.Op> plainWrites = new ArrayList<>();
   private final @Nullable Failure failure;
   private TransactionPart part;
+  private boolean changesKeys;
 
   /// Runs the check, on the node loop or on a worker.
   ///
@@ -64,6 +65,11 @@ public final class PartCheck {
   /// The leases that the read and the written keys have now; 0 stands for keys without a lease.
   Set<Long> leases() {
     return leases;
+  }
+
+  /// Whether the writes will take a revision. A delete of a missing key changes nothing.
+  boolean changesKeys() {
+    return changesKeys;
   }
 
   List<Long> sums() {
@@ -111,6 +117,7 @@ public final class PartCheck {
             return Failure.TOO_MANY_READ_KEYS;
           } else if (!written.contains(walk.key())) {
             leases.add(walk.version().lease());
+            changesKeys = true;
             plainWrites.add(new Request.DeleteRange(walk.key().detach(), Bytes.EMPTY, false));
           }
         }
@@ -123,6 +130,7 @@ public final class PartCheck {
     var key = TransactionPart.keyOf(op);
     var version = keys.live(key, Keys.NEWEST);
     leases.add(version == null ? 0 : version.lease());
+    changesKeys |= version != null || op instanceof Request.Put;
     var addition = Addition.of(op);
     if (addition == null) {
       plainWrites.add(op);

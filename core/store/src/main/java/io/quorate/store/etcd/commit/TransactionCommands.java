@@ -15,7 +15,7 @@ import java.util.List;
 /// The commands for transactions across groups, with their requests.
 public final class TransactionCommands {
   /// The codec of a request to forget decisions. It lists the transactions whose decisions the
-  /// coordinator no longer needs, because all participants have committed them.
+  /// group no longer needs, because all participants have committed them.
   public static final Codec<List<TransactionId>> FORGET_CODEC = TransactionId.CODEC.list(20);
 
   public static final Subject<Transactions> SUBJECT =
@@ -44,7 +44,7 @@ public final class TransactionCommands {
           .answers(Transactions::reserve);
 
   /// The command that makes the group refuse new transactions. It fails while other groups still
-  /// need commit decisions that this group has made. The request is the number of the restored
+  /// need this group's votes or its decisions to commit. The request is the number of the restored
   /// group that is about to replace this group.
   public static final CommandType SUSPEND =
       SUBJECT.ofNodes(45, "TxnSuspend", Command::number).answers(Transactions::suspend);
@@ -71,8 +71,8 @@ public final class TransactionCommands {
   /// A deletion of the group, which `default` decides as a coordinator decides a transaction.
   ///
   /// @param id the deletion's session in `default` and its number there; both 0 without a session
-  /// @param isForced whether the deletion waits only for the group's decisions to commit, and not
-  ///   for the transactions that are prepared in it
+  /// @param isForced whether the deletion waits only for the group's votes and its decisions to
+  ///   commit, and not for its other locks
   public record Deletion(TransactionId id, boolean isForced) {
     public static final Codec<Deletion> CODEC =
         Codec.of(
@@ -83,7 +83,7 @@ public final class TransactionCommands {
             in -> new Deletion(TransactionId.CODEC.read(in), in.bool()));
   }
 
-  /// Prepares a transaction in a participant.
+  /// Prepares a transaction in a participant of a two-phase commit.
   ///
   /// @param acknowledged the sequence number up to which the client needs no more answers
   public record Prepare(TransactionId id, long acknowledged, TransactionPart part)
@@ -128,7 +128,8 @@ public final class TransactionCommands {
   /// first decision is final.
   ///
   /// @param coordinator the number of this group
-  /// @param participants the other groups
+  /// @param participants the other groups of a two-phase commit; empty for a transaction in one
+  ///   group
   public record Decide(int coordinator, TransactionPart part, List<PreparedGroup> participants)
       implements Action.OfPart {
     public static final Codec<Decide> CODEC =
@@ -143,7 +144,7 @@ public final class TransactionCommands {
                     in.u32(), TransactionPart.CODEC.read(in), PreparedGroup.LIST_CODEC.read(in)));
   }
 
-  /// Ends a transaction in a participant.
+  /// Ends a reservation, or the prepare of a two-phase commit. It never ends a yes.
   ///
   /// @param position the position of the prepare to commit. Any other prepare of the transaction is
   ///   dropped, so position 0 drops the transaction in any case
@@ -155,5 +156,9 @@ public final class TransactionCommands {
               out.varint(finish.position);
             },
             in -> new Finish(TransactionId.CODEC.read(in), in.count()));
+
+    public Command command() {
+      return Command.of(FINISH, CODEC.encode(this));
+    }
   }
 }

@@ -74,6 +74,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
             case Holding held -> hold(held);
             case Committed decision -> decisions.put(decision.id(), decision);
             case Closed found -> closed = found;
+            case TransactionRecord.Refused _, TransactionRecord.Floor _ -> {}
           }
         });
   }
@@ -92,7 +93,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   /// The size of a transaction for the limit that nodes check before they propose a command.
   private static long heapSizeOf(Holding held) {
     return switch (held) {
-      case Prepared(_, _, _, _, var part) ->
+      case Prepared(_, _, _, _, var part, _, _) ->
           sizeOf(held)
               + LOCK_OVERHEAD * part.writes().success().size()
               + heapSizeOf(SeenRange.keysOf(part.reads()));
@@ -154,9 +155,18 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return holding.get(id);
   }
 
-  /// Whether this group still keeps its [decision][#decisions] to commit the given transaction.
-  public boolean hasDecision(TransactionId id) {
-    return decisions.containsKey(id);
+  /// The prepare on which this group has voted yes in an attempt; null if it holds none.
+  public @Nullable Prepared prepared(Attempt attempt) {
+    return holding.get(attempt.id()) instanceof Prepared held
+            && held.ballot() != null
+            && held.attempt().equals(attempt)
+        ? held
+        : null;
+  }
+
+  /// The record of a transaction's commit; null if this group keeps none.
+  public @Nullable Committed decision(TransactionId id) {
+    return decisions.get(id);
   }
 
   /// The decisions that participants may still need.
@@ -194,6 +204,16 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return holding.isEmpty() ? null : locks.against(request, null);
   }
 
+  /// Another transaction that has locked a key of a transaction's part; null if there is none.
+  public @Nullable TransactionId lockOn(TransactionId id, TransactionPart part) {
+    return holding.isEmpty() ? null : locks.against(part, id);
+  }
+
+  @Override
+  public @Nullable TransactionId lockOnNumber(long session, long number) {
+    return locks.onNumber(session, number);
+  }
+
   /// A key of a transaction's part that another transaction has locked; null if there is none.
   public @Nullable Bytes lockedKeyOf(TransactionId id, Footprint keys) {
     return holding.isEmpty() ? null : locks.lockedKey(keys, id);
@@ -205,26 +225,35 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return locks.onLease(id);
   }
 
-  // The methods below apply the commands of the two-phase commit.
+  // The methods below apply commands.
 
-  /// Prepares a transaction. The response is the position of the prepare (8 bytes). A transaction
-  /// that is prepared already keeps its position.
+  /// Prepares a transaction in a two-phase commit. The response is the position of the prepare (8
+  /// bytes). A transaction that is prepared already keeps its position.
   Outcome prepare(Prepare asked) {
-    if (isLate(asked.id())) {
+    if (isLate(asked.id()) || hasVotedYes(asked.id())) {
       return new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
     }
-    var held = holding.get(asked.id());
-    if (held instanceof Prepared already) {
-      return position(already);
-    }
-    var part = asked.part();
+    return holding.get(asked.id()) instanceof Prepared already
+        ? position(already)
+        : lock(asked.id(), asked.acknowledged(), asked.part(), null);
+  }
+
+  /// Whether this group holds a prepare of the transaction on which it has voted yes.
+  public boolean hasVotedYes(TransactionId id) {
+    return holding.get(id) instanceof Prepared held && held.ballot() != null;
+  }
+
+  /// Checks the part of a transaction that is not prepared, locks its keys and stores its writes.
+  ///
+  /// @param ballot null in a two-phase commit
+  Outcome lock(TransactionId id, long acknowledged, TransactionPart part, @Nullable Ballot ballot) {
     var refused = refusal(part);
     if (refused != null) {
       return new Outcome.Failed(refused);
     } else if (heldBytes >= WriteLimits.MAX_PREPARED_BYTES) {
       return new Outcome.Failed(Failure.TOO_MANY_TRANSACTIONS);
     }
-    var by = holding.isEmpty() ? null : locks.against(part, asked.id());
+    var by = lockOn(id, part);
     if (by != null) {
       return new Outcome.Locked(by);
     }
@@ -238,16 +267,16 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     leases.remove(0L);
     var now =
         new Prepared(
-            asked.id(),
+            id,
             context.position(),
-            asked.acknowledged(),
+            acknowledged,
             List.copyOf(leases),
-            checked.plainPart());
-    if (held != null) {
-      release(held);
-    }
+            checked.plainPart(),
+            ballot,
+            ballot == null ? 0 : context.revision() + (checked.changesKeys() ? 1 : 0));
+    end(id);
     hold(now);
-    TransactionRecord.put(context.memtable(), now.id(), now);
+    TransactionRecord.put(context.memtable(), now);
     var written =
         new KeySet(
             KeyLocks.writtenKeys(now.part()).stream()
@@ -266,7 +295,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   /// overwrite the decision. Earlier versions grant the locks in this case, so the check depends on
   /// the feature level, to keep all replicas identical.
   private boolean isLate(TransactionId id) {
-    return context.hasLevel(FeatureLevel.CHANGES) && hasDecision(id);
+    return context.hasLevel(FeatureLevel.CHANGES) && decisions.containsKey(id);
   }
 
   private Outcome position(Prepared held) {
@@ -327,7 +356,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
       }
       var reserved = new Reserved(asked.id(), asked.acknowledged(), asked.ranges());
       hold(reserved);
-      TransactionRecord.put(context.memtable(), reserved.id(), reserved);
+      TransactionRecord.put(context.memtable(), reserved);
     }
     for (var range : asked.ranges()) {
       var by = locks.againstRead(range, asked.id());
@@ -355,18 +384,24 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
 
   /// Decides a transaction in its coordinator. A failure means that the transaction is aborted,
   /// unless an alarm has caused the failure. If the transaction has additions and no other group,
-  /// the response has their [results][PartCheck#SUMS].
+  /// the response has their [results][PartCheck#SUMS]. A transaction in one group that has reserved
+  /// its keys waits for their readers.
   Outcome decide(Decide asked) {
     long session = context.command().session();
     long number = context.command().sequence();
     var part = asked.part();
     var id = new TransactionId(asked.coordinator(), session, number);
     var failure = session == 0 ? Failure.MALFORMED_REQUEST : refusal(part);
-    if (failure == null && !holding.isEmpty() && locks.against(part, id) != null) {
-      failure = Failure.TRANSACTION_CONFLICT;
-    }
     if (failure != null) {
       return new Outcome.Failed(failure);
+    }
+    var by = lockOn(id, part);
+    if (by != null) {
+      boolean waits =
+          context.hasLevel(FeatureLevel.VOTES)
+              && asked.participants().isEmpty()
+              && hasReserved(id, part);
+      return waits ? new Outcome.Locked(by) : new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
     }
     var checked = check(part);
     failure = failureOf(checked);
@@ -376,16 +411,25 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     end(id);
     write(checked.plainPart());
     if (!asked.participants().isEmpty()) {
-      var decision = new Committed(id, asked.participants());
-      decisions.put(id, decision);
-      TransactionRecord.put(context.memtable(), id, decision);
+      keep(new Committed(new Attempt(id, 0), asked.participants()));
     } else if (!checked.sums().isEmpty()) {
       return new Outcome.Done(context.revision(), PartCheck.SUMS.encode(checked.sums()));
     }
     return context.done();
   }
 
-  private void write(TransactionPart part) {
+  /// Whether a transaction has reserved all keys of its part.
+  public boolean hasReserved(TransactionId id, TransactionPart part) {
+    return holding.get(id) instanceof Reserved reserved
+        && Footprint.of(part).isCoveredBy(new KeySet(reserved.ranges()));
+  }
+
+  void keep(Committed decision) {
+    decisions.put(decision.id(), decision);
+    TransactionRecord.put(context.memtable(), decision);
+  }
+
+  void write(TransactionPart part) {
     if (!part.isReadOnly()) {
       var outcome = context.get(KvWrites.class).apply(part.writes(), new ResponseBudget(0), false);
       require(outcome instanceof Outcome.Done, "a checked transaction has failed: %s", outcome);
@@ -393,11 +437,11 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   }
 
   /// Releases the locks of a transaction.
-  private @Nullable Holding end(TransactionId id) {
+  @Nullable Holding end(TransactionId id) {
     var held = holding.get(id);
     if (held != null) {
       release(held);
-      TransactionRecord.put(context.memtable(), id, null);
+      TransactionRecord.delete(context.memtable(), held);
     }
     return held;
   }
@@ -406,7 +450,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   /// newest revision if they were applied before. Its body is empty unless this command has changed
   /// keys.
   Outcome finish(Finish asked) {
-    if (end(asked.id()) instanceof Prepared held && held.position() == asked.position()) {
+    if (!hasVotedYes(asked.id())
+        && end(asked.id()) instanceof Prepared held
+        && held.position() == asked.position()) {
       long before = context.revision();
       write(held.part());
 
@@ -419,8 +465,11 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
 
   Outcome forget(List<TransactionId> ids) {
     for (var id : ids) {
-      if (decisions.remove(id) != null) {
-        TransactionRecord.put(context.memtable(), id, null);
+      var decision = decisions.remove(id);
+      if (decision != null && decision.isByVotes()) {
+        context.get(Votes.class).keepNo(decision.attempt());
+      } else if (decision != null) {
+        TransactionRecord.delete(context.memtable(), decision);
       }
     }
     return context.done();
@@ -437,11 +486,11 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
 
   private void closeAs(Closed state) {
     closed = state;
-    TransactionRecord.put(context.memtable(), state.id(), state);
+    TransactionRecord.put(context.memtable(), state);
   }
 
   private void reopen() {
-    TransactionRecord.put(context.memtable(), requireNonNull(closed).id(), null);
+    TransactionRecord.delete(context.memtable(), requireNonNull(closed));
     closed = null;
   }
 
@@ -466,7 +515,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   }
 
   private Outcome doneIfDelivered() {
-    return context.doneUnless(decisions.isEmpty() ? null : Failure.TRANSACTIONS_LEFT);
+    boolean isNeeded =
+        !decisions.isEmpty() || holding.keySet().stream().anyMatch(this::hasVotedYes);
+    return context.doneUnless(isNeeded ? Failure.TRANSACTIONS_LEFT : null);
   }
 
   void resume(long successor) {
@@ -475,16 +526,19 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     }
   }
 
-  /// Suspends the group for one deletion at a time. The caller tries again after a failure.
+  /// Suspends the group for one deletion at a time. The caller tries again after a failure. A group
+  /// that votes is suspended before it is idle, because it keeps each commit for a while, and so
+  /// may never be idle otherwise.
   Outcome suspendFor(Deletion asked) {
+    boolean isReady = asked.isForced() || isIdle();
     if (!context.hasLevel(FeatureLevel.NUMBERED_CHANGES)
         || (deletion() != null && !asked.id().equals(deletion()))
-        || !(asked.isForced() || isIdle())) {
+        || !(isReady || context.hasLevel(FeatureLevel.VOTES))) {
       return new Outcome.Failed(Failure.TRANSACTIONS_LEFT);
     } else if (!isClosedFinally()) {
       closeAs(new Closed(false, 0, asked.id()));
     }
-    return doneIfDelivered();
+    return isReady ? doneIfDelivered() : new Outcome.Failed(Failure.TRANSACTIONS_LEFT);
   }
 
   void resumeAfter(TransactionId cancelled) {

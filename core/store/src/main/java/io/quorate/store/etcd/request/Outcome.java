@@ -59,7 +59,16 @@ public sealed interface Outcome {
     }
   }
 
-  record Failed(Failure failure) implements Outcome {}
+  record Failed(Failure failure) implements Outcome {
+    /// Decodes the name under which a failure is stored or sent.
+    public static Failed named(String name) throws MalformedException {
+      try {
+        return new Failed(Failure.valueOf(name));
+      } catch (IllegalArgumentException e) {
+        throw new MalformedException("unknown failure: " + name);
+      }
+    }
+  }
 
   /// The final answer to a command of a session: a repeated command gets the same one.
   ///

@@ -84,6 +84,12 @@ public final class Sessions implements Subject.Digested {
     boolean isAdmin() {
       return ttlSeconds > 0;
     }
+
+    /// The number up to which answers are acknowledged after a command. An admin session has one
+    /// change at a time, so that it never stores more than one answer.
+    long acknowledgedAfter(long number, long told) {
+      return Math.max(answers.acknowledged(), isAdmin() ? number - 1 : told);
+    }
   }
 
   private final ApplyContext context;
@@ -380,18 +386,41 @@ public final class Sessions implements Subject.Digested {
   ///   effect, or may have taken effect
   public Outcome apply(Command command, long revision, long maxReply, Supplier<Outcome> write) {
     var session = sessions.get(command.session());
-    if (session == null) {
+    var by =
+        context.get(ApplyContext.Locks.class).lockOnNumber(command.session(), command.sequence());
+    if (by != null && command.type() != SessionCommands.ACKNOWLEDGE) {
+      return new Outcome.Locked(by);
+    } else if (session == null) {
       return new Outcome.Failed(Failure.SESSION_ENDED);
     }
-    // An admin session has one change at a time, so that it never stores more than one answer.
-    long told = session.isAdmin() ? command.sequence() - 1 : command.acknowledged();
-    long acknowledged = Math.max(session.answers.acknowledged(), told);
+    long acknowledged = session.acknowledgedAfter(command.sequence(), command.acknowledged());
     var outcome =
         command.type() == SessionCommands.ACKNOWLEDGE
             ? new Outcome.Done(revision, Bytes.EMPTY)
             : answer(session, acknowledged, command, maxReply, write);
     acknowledge(session, acknowledged);
     return outcome;
+  }
+
+  /// Why a session cannot take an answer under a sequence number; null if it can.
+  public @Nullable Failure refusalToAnswer(long id, long number) {
+    if (isSettled(id, number)) {
+      return Failure.GIVEN_UP;
+    }
+    return answerBytes >= WriteLimits.MAX_ANSWER_BYTES ? Failure.TOO_MANY_ANSWERS : null;
+  }
+
+  /// Stores the answer of a transaction that had [locked][ApplyContext.Locks#lockOnNumber] its
+  /// sequence number, unless the session has ended or the client no longer needs the answer.
+  public void answerLater(long id, long number, long acknowledged, Outcome answer) {
+    if (!isSettled(id, number)) {
+      var session = requireNonNull(sessions.get(id));
+      store(
+          session,
+          session.acknowledgedAfter(number, acknowledged),
+          number,
+          new Settled(answer, false));
+    }
   }
 
   private Outcome answer(

@@ -44,7 +44,7 @@ public final class StoredAnswer {
           in -> {
             int kind = in.u8();
             return switch (kind) {
-              case FAILED -> new Settled(new Outcome.Failed(failure(in.string())), false);
+              case FAILED -> new Settled(Outcome.Failed.named(in.string()), false);
               case DONE, CUT -> new Settled(new Outcome.Done(in.count(), in.bytes()), kind == CUT);
               default -> throw new MalformedException("unknown kind of stored answer: " + kind);
             };
@@ -63,14 +63,6 @@ public final class StoredAnswer {
             ? body.length()
             : 0;
     RECORDS.put(memtable, MetaKey.ANSWER.with(session, number), answer, bytes);
-  }
-
-  private static Failure failure(String name) throws MalformedException {
-    try {
-      return Failure.valueOf(name);
-    } catch (IllegalArgumentException e) {
-      throw new MalformedException("unknown failure in a stored answer: " + name);
-    }
   }
 
   /// The stored form of an answer. Of a long response, only the revision and, for a transaction,

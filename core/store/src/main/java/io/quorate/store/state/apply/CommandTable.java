@@ -16,6 +16,7 @@ import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.VoteCommands;
 import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.lease.LeaseCommands;
@@ -42,6 +43,7 @@ public final class CommandTable {
           CompactionCommands.SUBJECT,
           SessionCommands.SUBJECT,
           TransactionCommands.SUBJECT,
+          VoteCommands.SUBJECT,
           UserCommands.SUBJECT,
           DirectoryCommands.SUBJECT,
           GroupChanges.SUBJECT,
@@ -67,6 +69,7 @@ public final class CommandTable {
                   SessionCommands.ACKNOWLEDGE,
                   TransactionCommands.PREPARE,
                   TransactionCommands.DECIDE,
+                  VoteCommands.VOTE,
                   TransactionCommands.RESERVE))
           .toList();
 

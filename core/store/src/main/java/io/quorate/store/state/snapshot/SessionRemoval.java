@@ -29,7 +29,11 @@ final class SessionRemoval {
     var removal = new SessionRemoval(engine);
     removal.removeSessions();
     TransactionRecord.RECORDS.forEach(
-        engine, (_, record) -> TransactionRecord.put(removal.changes, record.id(), null));
+        engine,
+        (_, record) -> {
+          TransactionRecord.delete(removal.changes, record);
+          removal.writeIfLarge();
+        });
     removal.write();
   }
 

@@ -156,7 +156,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   @Override
   public void transaction(TransactionRecord record) {
-    TransactionRecord.put(changes, record.id(), record);
+    TransactionRecord.put(changes, record);
   }
 
   @Override

@@ -37,7 +37,7 @@ public enum MetaKey {
   ANSWER(0x0C),
   /// The directory of groups; absent if there was never a group other than `default`.
   GROUPS(0x0D),
-  /// The record of a transaction across groups, keyed by transaction id.
+  /// The record of a transaction across groups, keyed by transaction id and attempt.
   TRANSACTION(0x0E),
   /// The cluster's plan; absent before the first change of members or of a protocol.
   PLAN(0x0F),

@@ -12,7 +12,6 @@ import io.quorate.base.WireWriter;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.commit.TransactionCommands.Decide;
-import io.quorate.store.etcd.commit.TransactionCommands.Finish;
 import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
 import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
 import io.quorate.store.etcd.request.TransactionId;
@@ -64,9 +63,8 @@ class SurvivingDecisionsTest {
 
   /// @return the participant's keys afterwards
   private List<String> finish(Map<Integer, Transactions> all) throws Exception {
-    for (var finish : SurvivingDecisions.finishes(PARTICIPANT, all)) {
-      participant.entry(
-          List.of(Command.of(TransactionCommands.FINISH, Finish.CODEC.encode(finish)).encode()));
+    for (var ending : SurvivingDecisions.endings(all).get(PARTICIPANT)) {
+      participant.entry(List.of(ending.command().encode()));
     }
     assertThat(participant.store.transactions().isIdle()).isTrue();
     return participant.range("a", "z").range().getKvsList().stream()

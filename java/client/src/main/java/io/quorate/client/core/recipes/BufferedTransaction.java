@@ -176,7 +176,8 @@ public final class BufferedTransaction {
     part(group).writes.add(key, amount);
   }
 
-  /// The revision of the commit in each group that has writes; empty unless it has committed.
+  /// The revision of the commit in each group that has writes; empty unless it has committed, and
+  /// after an early answer.
   public Map<String, Long> revisions() {
     return Collections.unmodifiableMap(revisions);
   }
@@ -365,7 +366,7 @@ public final class BufferedTransaction {
       // keys must be reserved again.
       return Promise.of(false);
     }
-    var request = request(all);
+    var request = request(task, all);
     var response =
         held.number.send(
             task.inGroup(all.firstKey()),
@@ -383,14 +384,14 @@ public final class BufferedTransaction {
   }
 
   private Promise<Boolean> commitAcross(Task task) {
-    var request = request(parts());
+    var request = request(task, parts());
     var method = TransactionsGrpc.getCommitMethod();
     return outcome(
         task, request, NumberedWrite.once(task, method, request, NumberedWrite.Needs.SUMMARY));
   }
 
-  private static CommitRequest request(Map<String, BufferedPart> used) {
-    var request = CommitRequest.newBuilder();
+  private static CommitRequest request(Task task, Map<String, BufferedPart> used) {
+    var request = CommitRequest.newBuilder().setEarly(task.view().commitsEarly());
     used.forEach((group, part) ->
         request.addParts(part.encodeReads(group).addAllWrites(part.writes.operations())));
     return request.build();
@@ -408,6 +409,10 @@ public final class BufferedTransaction {
             if (part.getWritesCount() > 0) {
               revisions.put(part.getGroup(), response.getRevisions(i));
             }
+          }
+          for (int i = 0; i < response.getLeastRevisionsCount(); i++) {
+            var history = task.core().group(request.getParts(i).getGroup()).history();
+            history.onEarlyCommit(response.getLeastRevisions(i));
           }
           return response.getCommitted();
         });
