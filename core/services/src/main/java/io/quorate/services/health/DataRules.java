@@ -185,8 +185,7 @@ final class DataRules {
                   Severity.OUTAGE,
                   "The group %s is cutting over from etcd, so neither side may take writes."
                       .formatted(name),
-                  "If the cut-over has ended, repeat it, or undo it:")
-              .addCommands(commandIn(name, "move", "cut-over"))
+                  "If quorate move cut-over has ended, repeat it with its options, or undo it:")
               .addCommands(commandIn(name, "move", "undo")));
     } else if (!move.getPhase().equals(Phase.OPEN.label())
         && move.getMillisSinceReport() > SILENT_MOVE_MILLIS) {

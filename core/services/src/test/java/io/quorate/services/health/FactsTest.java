@@ -63,6 +63,14 @@ class FactsTest {
     assertThat(commands()).containsExactly("alarm disarm big");
   }
 
+  /// A cut-over needs `--stop`, which only the operator knows.
+  @Test
+  void pausedCutOverNamesOnlyTheCommandThatNeedsNoOptions() {
+    group.getFollowingBuilder().setPhase("paused");
+    assertThat(only().getRemedy()).contains("repeat it with its options");
+    assertThat(commands()).containsExactly("move undo big");
+  }
+
   @Test
   void groupThatKeepsWhatFitsNeedsNoCommand() {
     group.getSettingsBuilder().setFitsHistory(true);
