@@ -17,7 +17,16 @@ public final class LeaderHistory {
   private static final int SHOWN = 100;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private record Entry(long at, int group, LeaderEvent event) {}
+  private record Entry(long at, int group, LeaderEvent event) {
+    boolean has(ElectionEvent.Reason reason) {
+      return event.getReason().equals(reason.name());
+    }
+
+    boolean continues(Entry before) {
+      return event.getLeader().equals(before.event.getLeader())
+          && event.getProtocol().equals(before.event.getProtocol());
+    }
+  }
 
   private final Deque<Entry> newestFirst = new ArrayDeque<>();
 
@@ -58,7 +67,21 @@ public final class LeaderHistory {
     } else {
       return;
     }
-    newestFirst.addFirst(new Entry(now, group.number(), shown.build()));
+    keep(new Entry(now, group.number(), shown.build()));
+  }
+
+  /// Adds an entry, unless a new era has only named the leader and the protocol of the one before.
+  /// The end of that era is then forgotten too, because each change of members has several.
+  private void keep(Entry entry) {
+    if (entry.has(ElectionEvent.Reason.NAMED)) {
+      var earlier = newestFirst.stream().filter(each -> each.group == entry.group).limit(2).toList();
+      var ends = earlier.stream().takeWhile(each -> each.has(ElectionEvent.Reason.ERA_ENDED)).toList();
+      if (earlier.size() > ends.size() && entry.continues(earlier.get(ends.size()))) {
+        ends.forEach(newestFirst::removeFirstOccurrence);
+        return;
+      }
+    }
+    newestFirst.addFirst(entry);
     if (newestFirst.size() > KEPT) {
       newestFirst.removeLast();
     }

@@ -1,4 +1,7 @@
 package io.quorate.simulation.scenarios.groups;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.quorate.api.MemberRemoveRequest;
+import com.google.protobuf.Empty;
 
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -75,6 +78,23 @@ class OverviewTest extends GroupFixture {
         .extracting(LeaderEvent::getAgeMillis)
         .isSorted()
         .hasSizeGreaterThanOrEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "paxos", "zab"})
+  void changeOfMembersIsNoChangeOfLeader(String protocol) {
+    create(0, GROUP, protocol);
+    assertThat(move(GroupEntry.DEFAULT, world.host(0).id())).isEmpty();
+    assertThat(move(GROUP, world.host(1).id())).isEmpty();
+    world.run(SECOND);
+    var before = overview().getEventsList().stream().map(LeaderEvent::getDescription).toList();
+
+    var remove = MemberRemoveRequest.newBuilder().setID(world.host(2).id()).build();
+    done(call(0, GroupEntry.DEFAULT, "etcdserverpb.Cluster/MemberRemove", remove, Empty.parser()));
+    world.run(3 * SECOND);
+
+    assertThat(list(0)).allMatch(group -> group.getVotersCount() == 2);
+    assertThat(overview().getEventsList()).map(LeaderEvent::getDescription).isEqualTo(before);
   }
 
   @Test
