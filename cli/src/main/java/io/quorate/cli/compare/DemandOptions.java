@@ -18,10 +18,12 @@ final class DemandOptions {
 
   private static final int MAX_WRITES_PER_SECOND = 1_000;
 
-  /// Matches `A:B=MS`. The names are restricted, because each becomes a zone in the printed
-  /// command, where it must need no quotes.
-  private static final Pattern NAMED_PAIR =
-      Pattern.compile("(\\w[\\w.-]{0,62}):(\\w[\\w.-]{0,62})=(.*)");
+  /// Matches `A:B=MS`.
+  private static final Pattern NAMED_PAIR = Pattern.compile("([^:=]+):([^:=]+)=(.*)");
+
+  /// The name of a region. It becomes a zone in the printed command, where it must need no quotes.
+  private static final Pattern NAME =
+      Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}_.-]{0,62}");
 
   @Option(
       names = "--round-trips",
@@ -90,6 +92,12 @@ final class DemandOptions {
           pair.matches() && !pair.group(1).equals(pair.group(2)),
           "--round-trips must name two regions each, such as eu:us-east=80, and not \"%s\""
               .formatted(text));
+      for (var name : List.of(pair.group(1), pair.group(2))) {
+        require(
+            NAME.matcher(name).matches(),
+            "the name of a region must be a letter or digit and up to 62 letters, digits, dots, hyphens or underscores, and not \"%s\""
+                .formatted(name));
+      }
       var ends = Set.of(pair.group(1), pair.group(2));
       require(
           byPair.put(ends, nanosOf(pair.group(3))) == null,

@@ -112,7 +112,7 @@ public record Recommendation(Demand demand, List<Choice> choices) {
     long timeout = 5 * Collections.max(demand.regions().roundTrips()) / 1_000_000;
     if (timeout > 1_000) {
       notes.add(
-          "Set --election-timeout to at least %s. The fail-overs were simulated with 1000."
+          "Set --election-timeout to at least %s (milliseconds). The fail-overs were simulated with 1000 ms."
               .formatted(timeout));
     }
     return notes;

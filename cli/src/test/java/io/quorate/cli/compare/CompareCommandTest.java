@@ -82,6 +82,7 @@ class CompareCommandTest {
     "'--round-trips eu:us=80,eu:asia=90', --round-trips lacks asia:us",
     "'--round-trips eu:us=80,us:eu=90', contains us:eu twice",
     "'--round-trips eu:us=80,90', must name two regions each",
+    "--round-trips eu:us/east=80, 'hyphens or underscores, and not \"us/east\"'",
     "--round-trips eu:eu=80, must name two regions each",
     "--round-trips eu:us=80 --clients asia, the regions are eu and us",
     "--round-trips eu:us=80 --clients eu=0, a weight above 0",

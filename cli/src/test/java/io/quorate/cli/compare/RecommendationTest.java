@@ -70,6 +70,19 @@ class RecommendationTest {
   }
 
   @Test
+  void regionsHaveNamesInAnyScript() {
+    assertThat(demand("São-Paulo:東京=250 --clients São-Paulo").names())
+        .containsExactlyInAnyOrder("São-Paulo", "東京");
+  }
+
+  @Test
+  void longRoundTripNeedsALongerElectionTimeout() {
+    var choices = List.of(choice("raft", 3, ReadOption.NONE, 30, 30, 100));
+    assertThat(Recommendation.of(demand("20,90,220"), choices).notes())
+        .anyMatch(note -> note.contains("at least 1100 (milliseconds)"));
+  }
+
+  @Test
   void regionWithoutAVoterCallsTheNearestOne() {
     var layout = new Layout(demand("10,20,25,220,210,200"), List.of(0, 1, 2));
     assertThat(layout.times(_ -> 1e6, _ -> 2e6).getLast())

@@ -21,7 +21,14 @@ public final class RegionCost {
   private static final long SECOND = 1_000_000_000;
   private static final int CALLS_PER_CLIENT = 5;
   private static final int MIXED_SECONDS = 3;
-  private static final int GETS_PER_SECOND = 300;
+
+  /// The least number of puts beside the measured gets. The wait of a local read depends on when a
+  /// put falls between two renewals of the node's barrier, so a few puts give no mean.
+  private static final int MIXED_PUTS = 10;
+
+  /// The time between two gets at a node. It divides no second, so that the gets meet each put at
+  /// other times.
+  private static final long GET_INTERVAL = 23_000_000;
 
   /// The time between the starts of two clients, and between two calls of the same client.
   private static final long PAUSE = 1_700_000;
@@ -65,34 +72,43 @@ public final class RegionCost {
     return took.get(took.size() / 2);
   }
 
-  /// The mean time of a get at each node in nanoseconds, while node 0 takes puts.
+  /// The mean time of a get at each node in nanoseconds, while node 0 takes puts. All nodes get
+  /// their calls at the same times, so that the result for a node does not depend on the number of
+  /// others.
   public List<Double> meanGetsBeside(int putsPerSecond) {
     var took = Stream.generate(LongSummaryStatistics::new).limit(testbed.nodes()).toList();
     long start = testbed.now();
-    for (int i = 0; i < (1 + MIXED_SECONDS) * putsPerSecond; i++) {
+    int seconds = Math.max(MIXED_SECONDS, Math.ceilDiv(MIXED_PUTS, putsPerSecond));
+    for (int i = 0; i < (1 + seconds) * putsPerSecond; i++) {
       testbed.at(
           start + i * SECOND / putsPerSecond,
           () -> testbed.put(0, "key", Cost.VALUE, (_, _) -> {}));
     }
-    for (int i = 0; i < (1 + MIXED_SECONDS) * GETS_PER_SECOND; i++) {
-      int node = i % testbed.nodes();
-      // The gets of the first second are not measured, because the first get at a node needs a
-      // round trip.
-      var times = i < GETS_PER_SECOND ? new LongSummaryStatistics() : took.get(node);
-      long asked = start + i * SECOND / GETS_PER_SECOND;
-      testbed.at(
-          asked,
-          () ->
-              testbed.get(
-                  node, "key", Consistency.LINEARIZABLE, (_, at) -> times.accept(at - asked)));
+    // The gets of the first second are not measured, because the first get at a node needs a round
+    // trip.
+    long unmeasured = SECOND / GET_INTERVAL;
+    long measured = seconds * SECOND / GET_INTERVAL;
+    for (int i = 0; i < unmeasured + measured; i++) {
+      long asked = start + i * GET_INTERVAL;
+      for (int node = 0; node < testbed.nodes(); node++) {
+        getAt(asked, node, i < unmeasured ? new LongSummaryStatistics() : took.get(node));
+      }
     }
-    testbed.run((1 + MIXED_SECONDS) * SECOND);
-    long all = MIXED_SECONDS * GETS_PER_SECOND;
+    testbed.run((1 + seconds) * SECOND);
+    long all = measured * testbed.nodes();
     if (!testbed.runUntil(
         () -> took.stream().mapToLong(LongSummaryStatistics::getCount).sum() == all, 60 * SECOND)) {
       throw new IllegalStateException("a call failed in a healthy cluster");
     }
     return took.stream().map(LongSummaryStatistics::getAverage).toList();
+  }
+
+  private void getAt(long asked, int node, LongConsumer times) {
+    testbed.at(
+        asked,
+        () ->
+            testbed.get(
+                node, "key", Consistency.LINEARIZABLE, (_, at) -> times.accept(at - asked)));
   }
 
   /// Makes the leader, node 0, fail, and returns the time without writes as [Takeover] measures it.

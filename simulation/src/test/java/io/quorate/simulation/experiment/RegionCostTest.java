@@ -1,12 +1,14 @@
 package io.quorate.simulation.experiment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.paxos.MultiPaxos;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.scenarios.fixtures.Variants;
 import io.quorate.simulation.world.Regions;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -22,6 +24,22 @@ class RegionCostTest {
     var local = RegionCost.ofGroup(1, protocol, VOTERS, ReadOption.LOCAL);
     assertThat(local.measure(RegionCost.Call.PUT, 2, 1) / 1e6).isBetween(200.0, 203.0);
     assertGets(local, 0, 0, 0);
+  }
+
+  /// The two further voters are beside others, so they change no round trip.
+  @Test
+  void numberOfVotersAloneDoesNotChangeALocalRead() {
+    var three = Regions.ofMillis(80, 160, 220);
+    var five = Regions.ofMillis(80, 160, 220, 0, 80, 160, 80, 0, 220, 80);
+    var gets =
+        Stream.of(three, five)
+            .map(voters ->
+                RegionCost.ofGroup(1, Raft.PROTOCOL, voters, ReadOption.LOCAL).meanGetsBeside(1))
+            .toList();
+    for (int node = 0; node < 3; node++) {
+      assertThat(gets.getLast().get(node) / 1e6)
+          .isCloseTo(gets.getFirst().get(node) / 1e6, within(0.1));
+    }
   }
 
   @Test
