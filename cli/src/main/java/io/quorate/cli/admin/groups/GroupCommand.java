@@ -90,8 +90,8 @@ public final class GroupCommand extends CommandGroup {
   @Command(
       name = "set",
       description =
-          "Changes the owner, the replicas, the zones, the local reads, the quota or the automatic"
-              + " compaction of a group.",
+          "Changes the owner, the replicas, the zones, the local reads, the quota, the rate limits"
+              + " or the automatic compaction of a group.",
       exitCodeList = {"0:changed", "1:failed, or there is no such group", "2:wrong usage"})
   static final class Configure extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
@@ -105,7 +105,8 @@ public final class GroupCommand extends CommandGroup {
       if (settings.isEmpty()) {
         throw new UsageException(
             "nothing to change: give --owner, --replicas, --zones, --learner-zones, --leader-zone,"
-                + " --local-reads, --quota or --auto-compaction-retention");
+                + " --local-reads, --quota, --max-calls, --max-write-bytes or"
+                + " --auto-compaction-retention");
       }
       var options = settings.parse();
       try (var client = cluster.connectToAllGroups()) {
@@ -128,7 +129,8 @@ public final class GroupCommand extends CommandGroup {
 
   @Command(
       name = "describe",
-      description = "Shows the replicas of a group, like quorate status --group NAME.",
+      description =
+          "Shows the replicas of a group, like quorate status --group NAME, and its limits.",
       exitCodeList = {"0:all replicas work", "1:there are problems", "2:wrong usage"})
   static final class Describe extends ClusterCommand {
 
@@ -139,7 +141,21 @@ public final class GroupCommand extends CommandGroup {
     public Integer call() throws InterruptedException {
       requireName(name);
       cluster.group = name;
-      return withSameOptions(new StatusCommand()).call();
+      int exitCode = withSameOptions(new StatusCommand()).call();
+      if (!output.isJson()) {
+        showLimits();
+      }
+      return exitCode;
+    }
+
+    private void showLimits() {
+      try (var client = cluster.connect()) {
+        GroupSettingOptions.limitsOf(client, name)
+            .ifPresent(
+                limits -> output.line(limits + " " + GroupSettingOptions.ratesOf(client, name)));
+      } catch (QuorateException e) {
+        output.note("To see the limits, run quorate group list.");
+      }
     }
   }
 

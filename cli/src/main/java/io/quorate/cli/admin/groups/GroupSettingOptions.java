@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -267,11 +268,7 @@ public final class GroupSettingOptions {
       return;
     }
     try {
-      var sizes = client.groups().sizesInUse();
-      var fitting = client.groups().fittingHistory();
-      client.groups().listUsage().stream()
-          .filter(usage -> usage.status().name().equals(name))
-          .forEach(usage -> output.note(describe(usage, fitting, sizes.getOrDefault(name, 0L))));
+      limitsOf(client, name).ifPresent(output::note);
     } catch (QuorateException e) {
       output.note("To see the limits, run quorate group list.");
     }
@@ -282,13 +279,26 @@ public final class GroupSettingOptions {
       return;
     }
     try {
-      var rates = client.groups().rates().get(name);
-      output.note(
-          "Rate limits at each node: %s."
-              .formatted(rates == null ? "none" : GroupListCommand.describe(rates)));
+      output.note(ratesOf(client, name));
     } catch (QuorateException e) {
       output.note("To see the rate limits, run quorate group list.");
     }
+  }
+
+  /// Describes the quota and the history of a group; empty if there is no such group.
+  static Optional<String> limitsOf(QuorateClient client, String name) {
+    var sizes = client.groups().sizesInUse();
+    var fitting = client.groups().fittingHistory();
+    return client.groups().listUsage().stream()
+        .filter(usage -> usage.status().name().equals(name))
+        .map(usage -> describe(usage, fitting, sizes.getOrDefault(name, 0L)))
+        .findAny();
+  }
+
+  static String ratesOf(QuorateClient client, String name) {
+    var rates = client.groups().rates().get(name);
+    return "Rate limits at each node: %s."
+        .formatted(rates == null ? "none" : GroupListCommand.describe(rates));
   }
 
   private static String describe(GroupUsage usage, Set<String> fitting, long size) {
