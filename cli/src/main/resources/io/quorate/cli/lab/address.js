@@ -8,6 +8,7 @@
  */
 
 const NUMBERS = /** @type {const} */ (['seed', 'nodes', 'until', 'from']);
+const FIELDS = ['protocol', ...NUMBERS, 'at', 'actions'];
 
 /** @param {string} text */
 function parseActions(text) {
@@ -27,6 +28,8 @@ function parseActions(text) {
 export function readAddress() {
   const [path = '', ...query] = location.hash.slice(1).split('?');
   const fields = new URLSearchParams(query.join('?'));
+  const unknown = [...fields.keys()].find((name) => !FIELDS.includes(name));
+  if (unknown !== undefined) throw new Error(`it has the field "${unknown}", which is none of ${FIELDS.join(', ')}`);
   const scene = path.toLowerCase().replace(/\/$/, '');
   /** @type {RunRequest} */
   const request = scene ? { scene } : {};

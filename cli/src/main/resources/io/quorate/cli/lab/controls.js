@@ -21,6 +21,12 @@ export const input = (id) => find(id, HTMLInputElement);
 export const isLive = (show) => !isSaved && show.limit > 0;
 
 /**
+ * Whether the user has changed the run.
+ * @param {Show} show
+ */
+export const hasActions = (show) => (show.request.actions ?? []).length > 0;
+
+/**
  * Whether the run is a seed of the simulator, and not a scene.
  * @param {Show} show
  */
@@ -74,7 +80,7 @@ export function showChoices(show, choose) {
   for (const id of ['seeds', 'actions', 'help']) element(id).hidden = !isLive(show);
   element('sizes').hidden = !isLive(show) || request.scene !== 'free';
   element('save').hidden = isSaved;
-  element('details').hidden = show.style !== 'PLAIN';
+  element('details').hidden = show.style !== 'PLAIN' || hasActions(show);
   element('transport').hidden = false;
   setOptions('node', recordings[0]?.nodes.map((name, node) => [String(node), name]) ?? []);
   setOptions('target', Object.entries(TITLES));
@@ -160,7 +166,7 @@ export function connectKeys(bindings) {
   document.addEventListener('keydown', (event) => {
     const binding = bindings[event.key];
     if (!binding || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey) return;
-    const owners = event.key === ' ' ? 'input:not([type=range]), select, button' : 'input:not([type=checkbox], [type=range]), select';
+    const owners = event.key === ' ' ? 'input:not([type=range]), select, button, summary' : 'input:not([type=checkbox], [type=range]), select';
     if (event.target instanceof Element && event.target.matches(owners)) return;
     event.preventDefault();
     binding();

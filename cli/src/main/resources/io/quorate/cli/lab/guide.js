@@ -1,7 +1,7 @@
 // Guides the user through a scene: its question, its notes and its lesson.
 
 import { element, isSeed, titleIn } from './controls.js';
-import { find, html, setText } from './dom.js';
+import { fill, find, html, setText } from './dom.js';
 import { isNote, upTo } from './recording.js';
 import { isSaved } from './session.js';
 
@@ -63,6 +63,20 @@ export class Guide {
     return this.hasStops && (this.show.request.actions ?? []).some(({ at }) => at < time);
   }
 
+  /** @param {number} time */
+  noteAt(time) {
+    return this.recordings.flatMap((each) => notesOf(each, time)).sort((a, b) => a.at - b.at).at(-1);
+  }
+
+  /**
+   * Whether each run has a note of its own.
+   * @param {number} time
+   */
+  runsDiffer(time) {
+    const note = this.noteAt(time);
+    return note !== undefined && !this.isChanged(time) && !this.isCommon(note, time);
+  }
+
   /**
    * The latest note of a run, if the other runs have not had it.
    * @param {Recording} recording
@@ -85,28 +99,30 @@ export class Guide {
       return { stage: '', text: fault ? `${show.summary} Latest fault: ${fault.text}` : show.summary };
     }
     if (this.isChanged(time)) {
-      return { stage: '', text: 'You have changed the run, so the notes end here. “Start over” brings them back.' };
+      return { stage: '', text: `You have changed the run, so the notes end here.${isSaved ? '' : ' “Start over” brings them back.'}` };
     }
-    const note = recordings.flatMap((each) => notesOf(each, time)).sort((a, b) => a.at - b.at).at(-1);
+    const note = this.noteAt(time);
     if (!note) return { stage: 'Question', text: show.summary };
-    if (!this.isCommon(note, time)) return { stage: '', text: 'Here the runs differ. Each has its note below its picture.' };
+    if (this.runsDiffer(time)) return { stage: '', text: 'Here the runs differ. Each has its note below its picture.' };
     return { stage: note.kind === 'LESSON' ? 'Lesson' : '', text: note.text };
   }
 
   /**
    * @param {number} time
    * @param {boolean} isPlaying
+   * @param {boolean} hasUnseenRun whether "Next" shows another run at the same time
    */
-  draw(time, isPlaying) {
+  draw(time, isPlaying, hasUnseenRun) {
     const { scene, actions = [] } = this.show.request;
     const isHeld = scene === 'free' && actions.length > 0 && !isPlaying;
     const { stage, text } = isHeld ? PAUSED : this.textAt(time);
     setText(element('stage'), stage);
     setText(element('note'), text);
     element('guide').classList.toggle('lesson', stage === 'Lesson');
+    fill(document.body, { 'data-bar': this.hasStops && !this.isChanged(time) ? 'moments' : 'steps' });
     const isOver = this.stopAfter(time) === undefined;
     const onward = !this.nextScene ? 'The end' : this.nextScene.isInCourse ? 'Next scene' : this.nextScene.title;
-    setText(element('next'), isOver ? onward : time > 0 ? 'Next' : 'Start');
+    setText(element('next'), hasUnseenRun ? 'Next run' : isOver ? onward : time > 0 ? 'Next' : 'Start');
     find('next', HTMLButtonElement).disabled = isOver && !this.nextScene;
     find('previous', HTMLButtonElement).disabled = time <= 0;
     [...element('progress').children].forEach((bar, position) => {

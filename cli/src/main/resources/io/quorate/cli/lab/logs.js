@@ -35,7 +35,7 @@ export function cellOf(state, entry, index, withUpkeep) {
     : isDecided ? ['decided', '✓', 'decided'] : ['open', '', 'not decided yet'];
   return html(
     'td',
-    { class: entry.isInternal ? `${kind} internal` : kind, title: `${entry.text} (${meaning})` },
+    { class: entry.isInternal ? `${kind} internal` : kind, title: `${entry.commands.join(', ') || entry.text} (${meaning})` },
     html('small', {}, html('span', { class: 'term' }, `${entry.term} `), sign),
     entry.isInternal && !withUpkeep ? 'internal' : entry.text,
   );
@@ -90,14 +90,18 @@ function tableOf(moment, group, { columns, withUpkeep, withData, style }) {
 }
 
 /**
- * A table for each group, and the purposes of the cluster's own entries in them.
+ * A table for each group, and what the entries with several commands and the cluster's own entries in them mean.
  * @param {Moment} moment
  * @param {Options} options
  */
 export function logTables(moment, options) {
   const tables = moment.recording.groups.map((group) => tableOf(moment, group, options));
-  const own = tables.flatMap(({ shown }) => shown).filter((entry) => options.withUpkeep && entry.isInternal);
+  const entries = tables.flatMap(({ shown }) => shown);
+  // Most entries of a seed have several commands, which leaves room only for their tooltips.
+  const joined = new Set(entries.filter(({ commands }) => options.withData && commands.length > 0)
+    .map(({ text, commands }) => `${text}: one entry for requests that arrived together, applied in the order ${commands.join(', ')}.`));
+  const own = entries.filter((entry) => options.withUpkeep && entry.isInternal);
   const glossary = [...new Set(own.map((entry) => entry.text.replace(/ \+\d+$/, '')))]
     .map((text) => `${text}: ${PURPOSES[text] ?? 'an entry of the cluster itself'}.`);
-  return [...tables.map(({ table }) => table), html('p', { class: 'glossary' }, glossary.join(' '))];
+  return [...tables.map(({ table }) => table), html('p', { class: 'glossary' }, [...joined, ...glossary].join(' '))];
 }

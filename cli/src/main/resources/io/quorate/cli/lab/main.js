@@ -2,8 +2,8 @@
 
 import { addressOf, readAddress } from './address.js';
 import {
-  connectActions, connectKeys, element, hasViews, input, isLive, isSeed, select, showChoices, showTime, showTrack,
-  showView,
+  connectActions, connectKeys, element, hasActions, hasViews, input, isLive, isSeed, select, showChoices, showTime,
+  showTrack, showView,
 } from './controls.js';
 import { fill, setText } from './dom.js';
 import { Guide } from './guide.js';
@@ -30,7 +30,13 @@ let show;
 let asked = {};
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let addressTimer;
+/** Whether the address names a run that could not be shown. It then stays, so that the user can correct it or try again. */
+let isAddressPending = false;
 let view = '';
+/** The view that the user has chosen last. A new scene begins with it, if it can. */
+let preferredView = '';
+/** The position of the panel that a small screen was last scrolled to. */
+let revealed = 0;
 /** @type {Panel[]} */
 let panels = [];
 /** @type {Guide | undefined} */
@@ -42,7 +48,8 @@ let queue = Promise.resolve();
 let waiting = 0;
 
 const player = new Player(draw, () => enqueue(playOn));
-const narrow = matchMedia('(max-width: 620px)');
+/** A phone, upright or on its side. lab.css has the same query. */
+const narrow = matchMedia('(max-width: 620px), (max-height: 480px)');
 
 /** @param {unknown} error */
 const messageOf = (error) => (error instanceof Error ? error.message : String(error));
@@ -62,7 +69,7 @@ function enqueue(task) {
     .catch((/** @type {unknown} */ error) => {
       player.pause();
       if (show) {
-        showChoices(show, choose);
+        showChoices(show, prefer);
         showView(show, view);
       }
       setText(element('error'), messageOf(error));
@@ -87,7 +94,7 @@ function showStatus() {
 
 function draw() {
   if (!show) return;
-  guide?.draw(player.time, player.isPlaying);
+  guide?.draw(player.time, player.isPlaying, hasUnseenRun());
   panels.forEach((panel) => {
     panel.remark = guide?.remarkOn(panel.recording, player.time) ?? '';
     panel.draw(player.time);
@@ -104,7 +111,8 @@ function arrange() {
   const { captions, delay, showsRoundTrips } = show;
   const size = narrow.matches || recordings.length > 2 ? 'small' : recordings.length > 1 ? 'medium' : 'large';
   const actions = isLive(show) ? { act } : {};
-  const style = show.style === 'PLAIN' && wantsDetails ? 'FULL' : show.style;
+  // A user's action ends the scene's notes, so the user needs the other controls.
+  const style = show.style === 'PLAIN' && (wantsDetails || hasActions(show)) ? 'FULL' : show.style;
   const clusters = recordings.map((each) => [each.protocol, each.nodes, each.groups]);
   const wanted = JSON.stringify([show.request.scene, size, clusters]);
   if (wanted !== layout) {
@@ -133,14 +141,29 @@ function choose(chosen) {
   keepAddress();
 }
 
+/** @param {string} chosen */
+function prefer(chosen) {
+  if (show?.view !== 'all') preferredView = chosen;
+  choose(chosen);
+}
+
+/**
+ * A comparison begins with all its runs. A plain scene hides the choice, so it has one run.
+ * @param {Show} loaded
+ */
+function firstViewOf(loaded) {
+  const isOffered = hasViews(loaded) && loaded.view !== 'all' && !(preferredView === 'all' && loaded.style === 'PLAIN');
+  return (isOffered && preferredView) || loaded.view;
+}
+
 /** @param {RunRequest} request */
 async function load(request) {
   const loaded = await run(request);
-  if (!show || loaded.request.scene !== show.request.scene) view = loaded.view;
+  if (!show || loaded.request.scene !== show.request.scene) view = firstViewOf(loaded);
   show = loaded;
   asked = isSaved ? { scene: loaded.request.scene } : { ...request, scene: loaded.request.scene };
   if (show.captions.length > 0) markWrongAnswers(show.recordings);
-  showChoices(show, choose);
+  showChoices(show, prefer);
   arrange();
 }
 
@@ -153,7 +176,8 @@ function currentAddress() {
 function keepAddress() {
   clearTimeout(addressTimer);
   addressTimer = undefined;
-  if (show && waiting === 0 && location.hash !== currentAddress()) history.replaceState(null, '', currentAddress());
+  if (!show || waiting > 0 || isAddressPending) return;
+  if (location.hash !== currentAddress()) history.replaceState(null, '', currentAddress());
 }
 
 /**
@@ -166,6 +190,7 @@ function visit(request) {
   history.pushState(null, '', addressOf({ request }));
   enqueue(async () => {
     await load(request);
+    isAddressPending = false;
     player.seek(player.from);
   });
 }
@@ -177,7 +202,8 @@ async function showPlace({ request, view: wanted, time }) {
   if (wanted && wanted !== 'all' && !show.recordings.some((each) => each.protocol === wanted)) {
     throw new Error(`this run has no protocol "${wanted}"`);
   }
-  choose(wanted && hasViews(show) ? wanted : show.view);
+  if (wanted && hasViews(show)) prefer(wanted);
+  else choose(show.view);
   player.seek(time ?? 0);
 }
 
@@ -185,8 +211,10 @@ async function showPlace({ request, view: wanted, time }) {
 function followAddress() {
   player.pause();
   enqueue(async () => {
+    isAddressPending = true;
     try {
       await showPlace(readAddress());
+      isAddressPending = false;
     } catch (cause) {
       await showPlace({ request: {} });
       throw new Error(`This is the lab’s first run, because the address is not valid: ${messageOf(cause)}`, { cause });
@@ -200,8 +228,6 @@ function followAddress() {
  */
 function act(action) {
   const wasPlaying = player.isPlaying;
-  // A user's action ends the scene's notes, so the user needs the other controls.
-  wantsDetails ||= show?.style === 'PLAIN';
   player.pause();
   enqueue(async () => {
     if (!show) return;
@@ -210,6 +236,8 @@ function act(action) {
     if (at >= limit) throw new Error(`A run lasts at most ${limit / 1e6} s. Go back, or start over.`);
     const actions = [...(request.actions ?? []).filter((each) => each.at < at), { ...action, at }];
     await load({ ...request, actions, until: Math.min(limit, Math.max(request.until ?? 0, at + AHEAD)) });
+    if (isAddressPending) history.pushState(null, '', currentAddress());
+    isAddressPending = false;
     const effects = panels.map(({ steps }) => steps.find((step) => step.at > at && step.kind !== 'PROTOCOL')?.at);
     player.seek(Math.max(at + 1, ...effects.map((time) => (time !== undefined && time < at + 20 ? time : 0))));
     if (wasPlaying) player.play();
@@ -280,8 +308,17 @@ function goToMark(isLater) {
   if (mark) go(mark.at);
 }
 
+/** Whether a small screen has yet to show a run with a note of its own. It shows one run at a time. */
+function hasUnseenRun() {
+  return narrow.matches && !player.isPlaying && revealed < panels.length - 1 && Boolean(guide?.runsDiffer(player.time));
+}
+
 /** Plays up to the next note, or begins the next scene. A second press skips the rest of the way. */
 function nextMoment() {
+  if (hasUnseenRun()) {
+    reveal(revealed + 1);
+    return;
+  }
   const stop = guide?.stopAfter(player.time);
   const scene = guide?.nextScene;
   if (player.destination !== undefined) player.seek(player.destination);
@@ -295,12 +332,28 @@ function previousMoment() {
   revealPicture();
 }
 
-/** On a phone, scrolls a picture to just below the note. It prefers one that the user is looking at. */
+/** The height of the note, if it covers the top of a small screen. On a phone on its side, it is beside the pictures. */
+function coveredHeight() {
+  const note = element('guide').getBoundingClientRect();
+  return note.right > element('panels').getBoundingClientRect().left ? note.height : 0;
+}
+
+/** On a phone, shows the first run if the runs differ, and otherwise the one that the user is looking at. */
 function revealPicture() {
   if (!narrow.matches) return;
-  const note = element('guide').getBoundingClientRect();
-  const panel = panels.find(({ diagram }) => diagram.element.getBoundingClientRect().bottom > note.bottom) ?? panels.at(-1);
-  if (panel) scrollBy(0, panel.element.getBoundingClientRect().top - note.height);
+  const inSight = panels.findIndex(({ diagram }) => diagram.element.getBoundingClientRect().bottom > coveredHeight());
+  reveal(guide?.runsDiffer(player.destination ?? player.time) ? 0 : inSight < 0 ? panels.length - 1 : inSight);
+}
+
+/**
+ * Scrolls a panel to the top of the free part of the screen.
+ * @param {number} position
+ */
+function reveal(position) {
+  revealed = position;
+  draw();
+  const panel = panels[position];
+  if (panel) scrollBy(0, panel.element.getBoundingClientRect().top - coveredHeight());
 }
 
 /** Begins the scene again without any actions. */

@@ -6,7 +6,7 @@
  * @typedef {{at: number, kind: Kind, node: number, text: string}} Step
  * @typedef {{at: number, node: number, group: number, protocol: string, role: string, term: string,
  *   vote: string, leader: number, decided: number, last: number, log: number[]}} State
- * @typedef {{index: number, term: string, text: string, isInternal: boolean, isRefused: boolean}} LogEntry
+ * @typedef {{index: number, term: string, text: string, commands: string[], isInternal: boolean, isRefused: boolean}} LogEntry
  * @typedef {{id: number, at: number, ends: number, due: number, isLost: boolean, from: number, to: number,
  *   messages: string[], fields: string[][], heartbeats: number}} Packet
  * @typedef {{at: number, ends: number, client: string, node: number, request: string, answer: string,

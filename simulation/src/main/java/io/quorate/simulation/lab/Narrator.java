@@ -73,6 +73,9 @@ final class Narrator {
 
   /// Whether the step is mere upkeep: the replica keeps its leader, and serves no client.
   boolean isUpkeep() {
+    if (isOwnRead() && changes.isEmpty()) {
+      return true;
+    }
     var before = facts.before;
     long settled =
         before.peers().stream()
@@ -86,6 +89,13 @@ final class Narrator {
         && replica.ofClientsAfter(settled).isEmpty()
         && facts.inputs.stream().allMatch(this::isRoutine)
         && facts.emissions.stream().noneMatch(Emission.Reported.class::isInstance);
+  }
+
+  /// Whether the step only starts a read for which no client waits.
+  private boolean isOwnRead() {
+    return facts.demand != Clients.Demand.ANY
+        && facts.inputs.size() == 1
+        && facts.inputs.getFirst() instanceof Input.ReadBarrier;
   }
 
   /// Whether an input is routine, and not part of an election. A follower hears from nodes other
@@ -162,6 +172,10 @@ final class Narrator {
     if (cause.reason() == ElectionEvent.Reason.HIGHER_TERM) {
       return "%s has seen a newer leadership".formatted(names.of(requireNonNull(cause.peer())));
     }
+    // A scene expires a timer by a jump of the node's clock, so the node overstates the silence.
+    if (cause.reason() == ElectionEvent.Reason.ELECTION_TIMEOUT) {
+      return "no message from leader %s in time".formatted(names.of(requireNonNull(cause.peer())));
+    }
     return cause.describe(names::of).replace("this node", subject);
   }
 
@@ -198,7 +212,7 @@ final class Narrator {
       case Input.ReadBarrier _ -> {
         if (facts.demand == Clients.Demand.ANY) {
           cause("takes a linearizable read");
-        } else if (facts.inputs.size() == 1) {
+        } else if (isOwnRead()) {
           cause("starts a read of its own, to check that its data are current");
         }
       }

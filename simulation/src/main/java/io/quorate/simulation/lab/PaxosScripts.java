@@ -76,7 +76,6 @@ final class PaxosScripts {
                 + " is final. But only n3 knows that, and now it is cut off. n1 still has red in"
                 + " the same slot.")
         .until(() -> stage.sends(N2, "Nack"))
-        .midFlight()
         .note(
             "The slow proposal of red arrives at last. n2 keeps its promise, and refuses the lower"
                 + " ballot with a “Nack”.")

@@ -94,8 +94,8 @@ final class ProtocolScripts {
                     + " network is repaired.")
         .at(11_900)
         .lesson(
-            "Take Raft, the default: it is as safe and fast as the others, and only it"
-                + " offers a leader lease for faster reads. Take Multi-Paxos to survive a cut"
+            "Take Raft, the default: it is as safe and fast as the others, and only its"
+                + " leader can answer reads without asking them. Take Multi-Paxos to survive a cut"
                 + " like this one, or Zab for short pauses when a leader loses only some links.");
   }
 

@@ -322,7 +322,13 @@ final class Recorder implements Onlooker {
   private int positionOf(ReplicaView.Held held) {
     var label = held.label();
     var entry =
-        new LogEntry(held.entry().index(), held.term(), label.text(), label.isInternal(), false);
+        new LogEntry(
+            held.entry().index(),
+            held.term(),
+            label.text(),
+            held.commands(),
+            label.isInternal(),
+            false);
     return entries.computeIfAbsent(entry, each -> entries.size());
   }
 
@@ -331,6 +337,7 @@ final class Recorder implements Onlooker {
         entry.index(),
         entry.term(),
         entry.text(),
+        entry.commands(),
         entry.isInternal(),
         refused.contains(entry.text()));
   }

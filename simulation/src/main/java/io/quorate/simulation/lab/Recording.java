@@ -83,10 +83,16 @@ public record Recording(
   ///
   /// @param term the term or ballot under which the replica took the entry, or its zxid; empty if
   ///   the replica has learnt the value without one
+  /// @param commands the commands of clients in the entry, if it has several; otherwise empty
   /// @param isInternal whether the cluster wrote the entry for itself
   /// @param isRefused whether it is a guarded write whose client learnt that it changed nothing
   public record LogEntry(
-      long index, String term, String text, boolean isInternal, boolean isRefused) {}
+      long index,
+      String term,
+      String text,
+      List<String> commands,
+      boolean isInternal,
+      boolean isRefused) {}
 
   /// A frame between two nodes.
   ///

@@ -11,6 +11,7 @@ import io.quorate.consensus.Status;
 import io.quorate.consensus.paxos.PaxosRecord;
 import io.quorate.consensus.raft.RaftRecord;
 import io.quorate.consensus.zab.ZabRecord;
+import io.quorate.replica.ports.Commands;
 import io.quorate.simulation.checks.Emission;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,8 @@ final class ReplicaView {
   /// An entry that the replica holds, with its text for the page.
   ///
   /// @param term the entry's term, ballot or zxid; see [Recording.LogEntry]
-  record Held(Entry entry, String term, EntryFormatter.Label label) {}
+  /// @param commands see [Recording.LogEntry]
+  record Held(Entry entry, String term, EntryFormatter.Label label, List<String> commands) {}
 
   final int node;
   final int group;
@@ -128,6 +130,20 @@ final class ReplicaView {
         payload,
         text ->
             log.headMap(index).values().stream().anyMatch(held -> held.label.text().equals(text)));
+  }
+
+  private List<String> commandsOf(Entry entry) {
+    if (!(entry.payload() instanceof Payload.Batch batch)) {
+      return List.of();
+    }
+    var texts =
+        Commands.of(batch).stream()
+            .map(command -> new Payload.Batch(batch.id(), Commands.join(List.of(command))))
+            .map(alone -> label(alone, entry.index()))
+            .filter(label -> !label.isInternal())
+            .map(EntryFormatter.Label::text)
+            .toList();
+    return texts.size() > 1 ? texts : List.of();
   }
 
   /// Returns the last log position whose entry has this text, or 0 if there is none.
@@ -245,7 +261,11 @@ final class ReplicaView {
       if (entry.index() > decided) {
         log.put(
             entry.index(),
-            new Held(entry, termOf(entry, record), label(entry.payload(), entry.index())));
+            new Held(
+                entry,
+                termOf(entry, record),
+                label(entry.payload(), entry.index()),
+                commandsOf(entry)));
       }
     }
   }

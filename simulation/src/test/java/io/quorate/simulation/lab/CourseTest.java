@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The form that all guided scenes share.
@@ -81,6 +82,30 @@ class CourseTest {
         .map(Step::text)
         .isNotEmpty()
         .noneMatch(text -> text.matches("(?i).*(leader|election|follows).*"));
+  }
+
+  /// The page shows the latest step below the picture of a note.
+  @ParameterizedTest
+  @CsvSource({
+    "PAXOS, The slow proposal of red arrives, 'On “Accept (2a)” from n1, n2 tells'",
+    "MINORITY, They are a quorum, becomes the leader",
+    "ZAB, Only now is n2 the leader, On “ACK-LD”",
+    "VOTE, The timer of n3 expires first, (no message from leader n1 in time)"
+  })
+  void noteComesWithItsOwnStep(Scene scene, String note, String step) {
+    var before =
+        Replay.of(scene, scene.protocols().getFirst()).recording().steps().stream()
+            .takeWhile(each -> !each.text().contains(note))
+            .filter(each -> each.kind() == Kind.PROTOCOL)
+            .toList();
+    assertThat(before.getLast().text()).contains(step);
+  }
+
+  @Test
+  void lastLessonNeedsNoLease() {
+    assertThat(Replay.of(Scene.course().getLast(), "raft").notes().getLast().text())
+        .contains("Take Raft")
+        .doesNotContain("lease");
   }
 
   @Test

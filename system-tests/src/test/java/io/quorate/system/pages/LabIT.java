@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The page of `quorate lab` in Chromium.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -63,17 +65,29 @@ class LabIT {
       })()
       """;
 
-  /// Lists the parts that are not between the note and its buttons, and the words that are broken.
+  /// Lists the parts of a run that are not in sight together with the note and its buttons, and the
+  /// words that are broken. It takes the position of the run.
   private static final String UNREADABLE_ON_A_PHONE =
       """
       (() => {
         const box = (selector) => document.querySelector(selector).getBoundingClientRect();
         const [note, buttons] = [box('#guide'), box('#moments')];
-        const parts = document.querySelector('.client') ? ['.diagram', '.calls'] : ['.diagram'];
+        const isBeside = note.right <= box('#panels').left;
+        const [top, bottom] = isBeside ? [0, innerHeight] : [note.bottom, buttons.top];
+        const panel = document.querySelectorAll('.panel')[%s];
+        const parts = ['.diagram'];
+        if (panel.querySelector('.remark')) parts.push('.remark');
+        if (panel.querySelector('.client') && !isBeside && !panel.previousSibling) parts.push('.calls');
         const found = parts
-            .filter((part) => box(part).height === 0 || box(part).top < note.bottom || box(part).bottom > buttons.top)
-            .map((part) => part + ' is out of sight');
-        if (note.top < -1 || buttons.bottom > innerHeight) found.push('the guide is out of sight');
+            .map((part) => [part, panel.querySelector(part).getBoundingClientRect()])
+            .filter(([, at]) => at.height === 0 || at.top < top || at.bottom > bottom)
+            .map(([part]) => part + ' is out of sight');
+        if (note.top < -1 || buttons.bottom > innerHeight || box('#note').bottom > buttons.top) {
+          found.push('the guide is out of sight');
+        }
+        for (const heading of document.querySelectorAll('.calls th')) {
+          if (heading.scrollWidth > heading.clientWidth) found.push(heading.textContent + ' overlaps');
+        }
         for (const cell of document.querySelectorAll('.logs td, .calls td')) {
           for (const text of [...cell.childNodes].filter((each) => each instanceof Text)) {
             for (const word of text.data.matchAll(/[^ -]+/g)) {
@@ -423,13 +437,17 @@ class LabIT {
     Map.of(
             "#unknown", "there is no scene \"unknown\"",
             "#write?protocol=other", "no protocol \"other\"",
+            "#write?protocl=zab", "the field \"protocl\"",
             "#free?nodes=9", "nodes must be a whole number from 3 to 7",
             "#free?actions=[{", "its list of actions is incomplete")
         .forEach((address, message) -> {
           open(browser.eval("location.origin").getAsString() + "/" + address);
           assertThat(browser.text("#error")).contains(message);
           assertThat(browser.text("#title")).isEqualTo("Free play");
+          assertThat(browser.eval("location.hash").getAsString()).isEqualTo(address);
         });
+    write("k", "v");
+    assertThat(browser.eval("location.hash").getAsString()).startsWith("#free").contains("put");
   }
 
   @Test
@@ -497,9 +515,10 @@ class LabIT {
     }
   }
 
-  @Test
-  void phoneShowsEachNoteWithItsPictureAndWholeWords() throws IOException {
-    browser.resize(375, 667);
+  @ParameterizedTest
+  @CsvSource({"375, 667", "740, 340"})
+  void phoneShowsEachNoteWithItsPictureAndWholeWords(int width, int height) throws IOException {
+    browser.resize(width, height);
     var problems = new ArrayList<String>();
     for (var scene :
         browser
@@ -511,19 +530,123 @@ class LabIT {
             .filter(id -> !id.equals("free"))
             .toList()) {
       set("scene", scene);
+      int run = 0;
       while (!browser.text("#stage").equals("Lesson")) {
         skipToNextNote();
-        var found = browser.eval(UNREADABLE_ON_A_PHONE).getAsString();
-        if (!found.isEmpty()) {
-          problems.add("%s at %s: %s".formatted(scene, time(), found));
+        boolean runsDiffer = browser.text("#note").contains("the runs differ");
+        run = runsDiffer ? 0 : run;
+        problems.addAll(unreadable(scene, run));
+        while (runsDiffer && run + 1 < browser.count(".panel")) {
+          browser.click("#next", "Next run");
+          problems.addAll(unreadable(scene, ++run));
+          browser.screenshot("lab-phone-%s-%s-run-%s".formatted(width, scene, run));
         }
       }
-      browser.screenshot("lab-phone-" + scene);
+      browser.screenshot("lab-phone-%s-%s".formatted(width, scene));
     }
     assertThat(problems).isEmpty();
     set("scene", "reads");
     skipTo("fails in the end");
     assertThat(browser.count(".calls .failed")).isEqualTo(3);
+  }
+
+  private List<String> unreadable(String scene, int run) {
+    var found = browser.eval(UNREADABLE_ON_A_PHONE.formatted(run)).getAsString();
+    return found.isEmpty()
+        ? List.of()
+        : List.of("%s at %s, run %s: %s".formatted(scene, time(), run, found));
+  }
+
+  private void assertInSight(String... selectors) {
+    for (var selector : selectors) {
+      var isOnTop =
+          """
+          { const element = document.querySelector('%s');
+            const {x, y, width, height} = element.getBoundingClientRect();
+            element.contains(document.elementFromPoint(x + width / 2, y + height / 2)) }
+          """;
+      assertThat(browser.eval(isOnTop.formatted(selector)).getAsBoolean()).as(selector).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"free, 390, 664", "write, 360, 640", "free, 740, 340"})
+  void phoneShowsTheHintAndPlayAndAnErrorAfterAWrite(String scene, int width, int height)
+      throws IOException {
+    browser.resize(width, height);
+    set("scene", scene);
+    for (int i = 0; i < 4; i++) {
+      write("k", "v" + i);
+    }
+    assertInSight("#note", "#play");
+    assertThat(browser.text(".calls th")).contains("earlier");
+    assertThat(browser.eval(UNREADABLE_ON_A_PHONE.formatted(0)).getAsString())
+        .doesNotContain("overlaps");
+
+    browser.eval("window.fetch = () => Promise.reject(new Error())");
+    write("k", "lost");
+    assertInSight("#error", "#play", "#put");
+    browser.screenshot("lab-phone-%s-action".formatted(width));
+  }
+
+  @Test
+  void entryWithSeveralWritesListsThem() throws IOException {
+    write("x", "red");
+    write("y", "2");
+    write("x", "blue");
+    goTo(500);
+    assertThat(browser.eval("document.querySelector('.logs .decided').title").getAsString())
+        .isEqualTo("x=red, y=2, x=blue (decided)");
+    assertThat(browser.text(".glossary")).contains("x=red +2: one entry", "x=red, y=2, x=blue");
+    browser.screenshot("lab-batch");
+  }
+
+  @Test
+  void changedPlainSceneHasTheButtonThatItsNoteNames() {
+    set("scene", "copies");
+    click("[data-link='1-2']");
+    browser.awaitTrue("location.hash.includes('actions')");
+    open(browser.eval("location.href").getAsString());
+    assertThat(browser.text("#note")).contains("Start over");
+    assertThat(visibleControls()).contains("reset").doesNotContain("details");
+  }
+
+  @Test
+  void spaceOpensTheLegendThatHasTheFocus() {
+    press("#legend summary", " ");
+    assertThat(browser.count("#legend[open]")).isOne();
+    assertThat(browser.text("#play")).isEqualTo("Play");
+  }
+
+  @Test
+  void chosenProtocolStaysForTheNextScenes() {
+    set("scene", "election");
+    click("[data-view=zab]");
+    goTo(60_000);
+    click("#next");
+    assertThat(browser.text("#title")).endsWith("Raft: a split vote");
+    goTo(60_000);
+    click("#next");
+    assertThat(browser.text("#title")).endsWith("Zab: a write");
+
+    set("scene", "compare");
+    assertThat(browser.count(".panel")).isEqualTo(3);
+    set("scene", "reads");
+    assertThat(browser.text(".caption h2")).isEqualTo("Zab");
+  }
+
+  @Test
+  void addressOfAnEarlierRunStaysWhileTheLabIsStopped() throws Exception {
+    try (var stopping = new Follow(Cluster.quorate("lab", "--scene", "write"))) {
+      open(urlOf(stopping));
+      click("h1");
+      set("scene", "zab");
+      stopping.terminate();
+      browser.eval("history.back()");
+      browser.awaitText("#error", "Is quorate lab still running?");
+      awaitRun();
+      assertThat(browser.eval("location.hash").getAsString()).isEqualTo("#write?protocol=raft");
+    }
   }
 
   @Test
