@@ -56,6 +56,7 @@ final class ConsoleFiles {
           "problems.js",
           "queues.js",
           "rates.js",
+          "readable-keys.js",
           "route.js",
           "scan.js",
           "sizes.js",

@@ -1,9 +1,9 @@
 // The actions that change the cluster.
 
 import { call, txn } from './api.js';
-import { escaped, shortened, toInput, visibleName } from './bytes.js';
+import { shortened, visibleName } from './bytes.js';
 import { confirm } from './dialog.js';
-import { commandAt, hex, number, size } from './format.js';
+import { argumentOf, commandAt, hex, number, size } from './format.js';
 import { answeringVoters, nameOf, quotaOf } from './overview.js';
 import { zoneList } from './placement.js';
 
@@ -28,6 +28,11 @@ const NO_ZONE = '-';
 
 const PATIENT = { millis: 60_000 };
 
+/** How a command names a member: by its id, if its name would be taken for an option. @param {import('./overview.js').Node} node */
+function memberWord({ id, name }) {
+  return name.startsWith('-') ? hex(id) : name;
+}
+
 /** The nodes that could lead a group instead of its leader. @param {Overview} overview @param {Group} group */
 export function successors(overview, group) {
   return answeringVoters(overview, group).filter((node) => node.id !== group.leader_node_id);
@@ -42,7 +47,7 @@ export function moveLeader(overview, group, candidates) {
     fields: {
       id: { label: 'New leader', options: candidates.map((node) => ({ value: node.id, text: node.name })) },
     },
-    command: ({ id }) => commandAt(['move-leader', nameOf(overview, id)], group.name),
+    command: ({ id }) => commandAt(['move-leader', '--', nameOf(overview, id)], group.name),
     run: async ({ id }) => {
       await call('/quorate/v1/Groups/MoveLeader', { name: group.name, node_id: id }, PATIENT);
       return `${nameOf(overview, id)} leads ${group.name} now.`;
@@ -98,8 +103,8 @@ function settingFlags({ replicas, zones, learnerZones, leaderZone, owner, quota,
     leaderZone && `--leader-zone=${zonesIn(leaderZone)}`,
     owner && `--owner=${owner}`,
     quota && `--quota=${quota}MiB`,
-    maxCalls && `--max-calls=${maxCalls}`,
-    maxWrites && `--max-write-bytes=${maxWrites}KiB`,
+    maxCalls && `--max-calls=${maxCalls === '0' ? 'none' : maxCalls}`,
+    maxWrites && `--max-write-bytes=${maxWrites === '0' ? 'none' : `${maxWrites}KiB`}`,
     delay && `--local-reads=${delay}ms`,
   ].filter(Boolean);
 }
@@ -128,14 +133,17 @@ export function createGroup() {
     effect: 'It has keys and a leader of its own. With a number of replicas, it lives on that many nodes.',
     verb: 'Create group',
     fields: {
-      name: { label: 'Name' },
+      name: {
+        label: 'Name',
+        attributes: { pattern: String.raw`[A-Za-z0-9][\w.\-]{0,62}`, title: 'A letter or digit, and up to 62 letters, digits, dots, hyphens or underscores' },
+      },
       protocol: { label: 'Protocol', options: CHOICES },
       ...settingFields({
         replicas: 'on the voters of default', zones: 'all', learnerZones: 'none', leaderZone: 'any',
         owner: 'a user without roles', quota: 'that of the nodes', maxCalls: 'no limit', maxWrites: 'no limit', delay: 'off',
       }),
     },
-    command: (values) => commandAt(['group', 'create', values.name || 'NAME', '--protocol', values.protocol, ...settingFlags(values)]),
+    command: (values) => commandAt(['group', 'create', values.name, '--protocol', values.protocol, ...settingFlags(values)]),
     run: async (values) => {
       const { name, protocol, delay } = values;
       const local_reads_millis = delay ? Number(delay) : undefined;
@@ -170,6 +178,7 @@ export function configureGroup(group) {
       + ' The group serves clients while its replicas move.',
     verb: 'Change settings',
     fields,
+    needsAnyField: true,
     command: (values) => commandAt(['group', 'set', name, ...settingFlags(values)]),
     run: async (values) => {
       const settings = settingsOf(values);
@@ -201,14 +210,15 @@ export function switchProtocol(group) {
 }
 
 /** @param {import('./overview.js').Node} node @param {boolean} undo */
-export function drainMember({ id, name }, undo) {
+export function drainMember(node, undo) {
+  const { id, name } = node;
   confirm({
     title: undo ? `End the drain of ${name}` : `Drain the node ${name}`,
     effect: undo
       ? `${name} gets its share of the replicas again.`
       : `The leaders and replicas of ${name} move to other nodes. It stays a member, and forwards the calls of its clients.`,
     verb: undo ? 'End drain' : 'Drain node',
-    command: () => commandAt(['member', 'drain', name, ...(undo ? ['--undo'] : [])]),
+    command: () => commandAt(['member', 'drain', memberWord(node), ...(undo ? ['--undo'] : [])]),
     run: async () => {
       await call('/quorate/v1/Members/Drain', { member: hex(id), undo }, PATIENT);
       return undo ? `${name} may have replicas again.` : `The drain has begun. The map shows when ${name} has no vote left.`;
@@ -223,7 +233,7 @@ export function replaceMember(node) {
     effect: `Do this only if the data of ${node.name} are lost or damaged. Its id ${hex(node.id)} leaves the`
       + ' cluster for good, and an empty node at the same address takes its place.',
     verb: 'Replace member',
-    command: () => commandAt(['member', 'replace', node.name, '--no-wait']),
+    command: () => commandAt(['member', 'replace', memberWord(node), '--no-wait']),
     run: async () => {
       await call('/quorate/v1/Members/Replace', { member: hex(node.id) }, PATIENT);
       return `The replacement is recorded. It finishes once ${node.name} runs with an empty data directory.`;
@@ -237,12 +247,13 @@ export function replaceMember(node) {
  * @param {string} group @param {import('./queues.js').Queue} lock
  */
 export function breakLock(group, lock) {
+  const name = argumentOf(lock.name);
   const tokens = lock.holders.map((holder) => holder.create_revision).join(', ');
   confirm({
     title: `Break the lock ${shortened(lock.name)}`,
     effect: `Guarded writes with the token ${tokens} fail from then on. The next client in the queue gets the lock.`,
     verb: 'Break lock',
-    command: () => commandAt(['locks', `--break=${toInput(lock.name) ?? escaped(lock.name)}`], group),
+    command: () => (name === undefined ? undefined : commandAt(['locks', `--break=${name}`], group)),
     run: async () => {
       const { succeeded } = await txn({
         compare: lock.holders.map(({ key, create_revision }) => ({ key, target: 'CREATE', create_revision })),

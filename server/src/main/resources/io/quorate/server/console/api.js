@@ -46,6 +46,8 @@ export const session = {
   user: '',
   token: '',
   needsLogin: false,
+  /** Why the user's own action has ended the login; empty otherwise. */
+  farewell: '',
   /** Runs when the login has ended, or when a right is lost. */
   onRefused: () => {},
   /** @type {string[]} a client URL of each member, for commands */
@@ -53,6 +55,12 @@ export const session = {
 };
 
 const NEEDS_LOGIN = ['user name is empty', 'invalid auth token', 'revision of auth store is old'];
+
+/** Forgets the login, so that the page asks for a new one. @param {string} [farewell] */
+export function requireLogin(farewell = session.farewell) {
+  Object.assign(session, { user: '', token: '', needsLogin: true, farewell });
+  session.onRefused();
+}
 
 /** @param {string} path @param {RequestInit} request */
 async function send(path, request) {
@@ -81,10 +89,7 @@ async function post(path, body, group, signal) {
   const response = await send(path, { method: 'POST', body: JSON.stringify(body), headers, signal });
   if (response.ok) return response;
   const failure = await failureOf(response);
-  if (NEEDS_LOGIN.includes(failure.message) && token === session.token) {
-    Object.assign(session, { user: '', token: '', needsLogin: true });
-    session.onRefused();
-  }
+  if (NEEDS_LOGIN.includes(failure.message) && token === session.token) requireLogin();
   throw failure;
 }
 
@@ -179,7 +184,7 @@ export function confirmAdministrator(signal) {
 /** @param {string} name @param {string} password */
 export async function logIn(name, password) {
   const { token } = await call('/v3/auth/authenticate', { name, password });
-  Object.assign(session, { user: name, token, needsLogin: false });
+  Object.assign(session, { user: name, token, needsLogin: false, farewell: '' });
 }
 
 /** Ends the token on all nodes. A token that is invalid already needs no logout. */

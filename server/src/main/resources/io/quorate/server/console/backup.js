@@ -4,7 +4,8 @@ import { messages } from './api.js';
 import { arrayOf, bytesOf } from './bytes.js';
 import { confirm } from './dialog.js';
 import { downloadFolder, timestamp } from './download.js';
-import { commandHere, counted, size } from './format.js';
+import { commandHere, commandOnFiles, counted, size } from './format.js';
+import { commandBlock } from './widgets.js';
 
 /** The size limit of a backup. The browser holds the whole backup before it saves the file. */
 const MOST_BYTES = 250 * 2 ** 20;
@@ -69,7 +70,10 @@ export function saveBackup() {
         files.set(fileOf(group, files), snapshot);
       }
       downloadFolder(folder, files.set('groups.txt', new Blob(list)));
-      return `${folder}.tar has ${counted(snapshots.size, 'group')}. Unpack it, and verify it with quorate snapshot status.`;
+      return [
+        `${folder}.tar has ${counted(snapshots.size, 'group')}. To unpack and verify it, run this in its folder:`,
+        commandBlock(`tar -xf ${folder}.tar && ${commandOnFiles(['snapshot', 'status', folder])}`),
+      ];
     },
   });
 }

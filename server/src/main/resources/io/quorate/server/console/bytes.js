@@ -180,8 +180,9 @@ export function folderOf(key) {
  * @param {string} prefix
  */
 export function endOf(prefix) {
-  const kept = prefix.replace(/\xff+$/, '');
-  return kept ? kept.slice(0, -1) + String.fromCharCode(kept.charCodeAt(kept.length - 1) + 1) : '\0';
+  let last = prefix.length - 1;
+  while (prefix[last] === '\xff') last--;
+  return last < 0 ? '\0' : prefix.slice(0, last) + String.fromCharCode(prefix.charCodeAt(last) + 1);
 }
 
 /**
@@ -192,4 +193,9 @@ export function endOf(prefix) {
  */
 export function below(prefix, from = prefix) {
   return { key: btoa(from || '\0'), range_end: btoa(endOf(prefix)) };
+}
+
+/** The fields of a request for the names of the keys with a prefix before `end`, the last first. @param {string} prefix @param {string} end */
+export function lastKeys(prefix, end) {
+  return { ...below(prefix), range_end: btoa(end), sort_target: 'KEY', sort_order: 'DESCEND', keys_only: true };
 }

@@ -30,7 +30,7 @@ export async function loadDevNodes(signal) {
 
 /** @param {string} method @param {string} name */
 function curl(method, name) {
-  return `curl ${location.origin}${PATH}${method} -d '${JSON.stringify({ name })}'`;
+  return `curl --fail-with-body ${location.origin}${PATH}${method} -d '${JSON.stringify({ name })}'`;
 }
 
 /** @param {Overview} overview @param {string} name @param {DevNode[]} others the nodes that keep running */

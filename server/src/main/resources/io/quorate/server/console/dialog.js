@@ -10,32 +10,51 @@ import { commandBlock, submitting, valueOf } from './widgets.js';
  * @typedef {object} Field
  * @property {string} label
  * @property {{ value: string, text: string }[]} [options] the choices; without them, the user types a text
- * @property {object} [attributes] of the input element
+ * @property {string} [prompt] makes the user choose. Without it, the first choice is preselected, so that must be harmless
+ * @property {(values: Values) => boolean} [applies] whether the field is shown, if it depends on other fields
+ * @property {{ required?: boolean, pattern?: string } & Record<string, unknown>} [attributes] of the input element
  *
  * @typedef {object} Action
  * @property {string} title
  * @property {string} effect what will happen
  * @property {string} verb the text of the button
  * @property {Record<string, Field>} [fields]
+ * @property {boolean} [needsAnyField] whether one of the optional fields must be filled in
  * @property {boolean} [isReadOnly] whether a failure certainly leaves the cluster as it was
  * @property {(values: Values) => string | undefined} [command] returns undefined if no command can do it
- * @property {(values: Values, closed: AbortSignal) => Promise<string | undefined>} run resolves to
+ * @property {(values: Values, closed: AbortSignal) => Promise<import('./widgets.js').Children>} run resolves to
  *   what has happened, or to undefined if the page shows that
  */
 
 /** A dialog with more fields than this shows them in two columns, if there is room. */
 const FEW_FIELDS = 4;
 
+/** @param {Field} field @param {string} value */
+function accepts({ attributes: { required = true, pattern } = {} }, value) {
+  return value === '' ? !required : pattern === undefined || new RegExp(`^(?:${pattern})$`, 'v').test(value);
+}
+
 /** @typedef {{ action: Action, close: () => void, closed: AbortSignal }} ConfirmationProps */
 
 /** @extends {Component<ConfirmationProps>} */
 class Confirmation extends Component {
-  fields = Object.entries(this.props.action.fields ?? {});
   /** @type {Values} */
-  values = Object.fromEntries(this.fields.map(([name, { options }]) => [name, options?.[0]?.value ?? '']));
+  values = Object.fromEntries(Object.entries(this.props.action.fields ?? {})
+    .map(([name, { options, prompt }]) => [name, options && !prompt ? options[0].value : '']));
   /** @type {'asking' | 'running' | 'done' | 'failed'} */
   stage = 'asking';
+  /** @type {import('./widgets.js').Children} */
   outcome = '';
+
+  get fields() {
+    return Object.entries(this.props.action.fields ?? {}).filter(([, { applies }]) => applies?.(this.values) ?? true);
+  }
+
+  /** Whether the fields give a command that runs. */
+  get isComplete() {
+    return this.fields.every(([name, field]) => accepts(field, this.values[name]))
+      && (!this.props.action.needsAnyField || Object.values(this.values).some(Boolean));
+  }
 
   get isOpen() {
     return this.stage === 'asking' || this.stage === 'failed';
@@ -54,7 +73,7 @@ class Confirmation extends Component {
     }
   }
 
-  /** @param {Confirmation['stage']} stage @param {string} outcome */
+  /** @param {Confirmation['stage']} stage @param {import('./widgets.js').Children} outcome */
   show(stage, outcome) {
     this.stage = stage;
     this.outcome = outcome;
@@ -62,15 +81,15 @@ class Confirmation extends Component {
   }
 
   /** @param {string} name @param {Field} field */
-  field(name, { label, options, attributes }) {
+  field(name, { label, options, prompt, attributes }) {
     const onInput = (/** @type {Event} */ event) => {
       this.values[name] = valueOf(event);
       this.forceUpdate();
     };
-    const common = { name, value: this.values[name], disabled: !this.isOpen, onInput };
+    const common = { name, value: this.values[name], required: true, disabled: !this.isOpen, onInput };
     return h('label', { class: 'stacked' }, label, options
-      ? h('select', common, options.map(({ value, text }) => h('option', { value }, text)))
-      : h('input', { ...common, required: true, spellcheck: false, autocomplete: 'off', ...attributes }));
+      ? h('select', common, prompt && h('option', { value: '' }, prompt), options.map(({ value, text }) => h('option', { value }, text)))
+      : h('input', { ...common, spellcheck: false, autocomplete: 'off', ...attributes }));
   }
 
   render() {
@@ -80,8 +99,10 @@ class Confirmation extends Component {
       h('h2', { id: 'dialog-title' }, action.title),
       h('p', null, action.effect),
       h('div', { class: this.fields.length > FEW_FIELDS ? 'fields' : undefined }, this.fields.map(([name, field]) => this.field(name, field))),
-      action.command && equivalent(action.command(this.values)),
-      h('p', { role: 'status', class: level }, this.outcome),
+      action.command && (this.isComplete
+        ? equivalent(action.command(this.values))
+        : h('p', { class: 'hint' }, 'The same command for the command line appears when the fields are filled in.')),
+      h('div', { role: 'status', class: level }, this.outcome),
       h('div', { class: 'row end' },
         h('button', { type: 'button', class: 'close', onClick: close }, this.stage === 'asking' ? 'Cancel' : 'Close'),
         this.stage !== 'done' && h('button', { type: 'submit', class: 'primary', disabled: !this.isOpen }, action.verb)));
@@ -91,7 +112,7 @@ class Confirmation extends Component {
 /** The command that does the same as an action. @param {string | undefined} command */
 export function equivalent(command) {
   return command === undefined
-    ? h('p', { class: 'hint' }, 'The command line cannot name this key, because it is not text.')
+    ? h('p', { class: 'hint' }, 'No command does the same, because the command line cannot take this name.')
     : [h('p', { class: 'hint' }, 'The same on the command line:'), commandBlock(command)];
 }
 

@@ -49,16 +49,16 @@ function align(old, now) {
   return [...lines, ...marked('-', old.slice(i)), ...marked('+', now.slice(j))];
 }
 
-/** @param {string[]} old @param {string[]} now */
+/** Of the equal lines at both ends, it keeps the context and one more, for the gap. @param {string[]} old @param {string[]} now */
 function compare(old, now) {
   const shorter = Math.min(old.length, now.length);
   let [head, tail] = [0, 0];
   while (head < shorter && old[head] === now[head]) head++;
   while (head + tail < shorter && old.at(-1 - tail) === now.at(-1 - tail)) tail++;
   return [
-    ...marked(' ', old.slice(0, head)),
+    ...marked(' ', old.slice(Math.max(0, head - CONTEXT - 1), head)),
     ...align(old.slice(head, old.length - tail), now.slice(head, now.length - tail)),
-    ...marked(' ', old.slice(old.length - tail)),
+    ...marked(' ', old.slice(old.length - tail, old.length - tail + CONTEXT + 1)),
   ];
 }
 
@@ -121,7 +121,7 @@ function excerpt({ text, other }, isText) {
 function draw(lines, isText) {
   return h('pre', { class: 'difference', tabIndex: 0 },
     lines.slice(0, MOST_LINES).map((line) =>
-      h({ '-': 'del', '+': 'ins', ' ': 'span' }[line.sign], null, `${line.sign} `, line === GAP ? '⋯' : excerpt(line, isText))),
+      h({ '-': 'del', '+': 'ins', ' ': 'span' }[line.sign], { dir: isText ? 'auto' : 'ltr' }, `${line.sign} `, line === GAP ? '⋯' : excerpt(line, isText))),
     lines.length > MOST_LINES && h('span', null, `⋯ and ${lines.length - MOST_LINES} more lines`));
 }
 

@@ -2,14 +2,17 @@
 
 import { Component, h } from './lib/preact.js';
 import { range, txn } from './api.js';
-import { bytesOf, escapedLines, fromText, invisibleIn, shortened, textBoundary, toInput, toText, unescaped } from './bytes.js';
+import {
+  arrayOf, byteBoundary, bytesOf, escapedLines, fromText, invisibleIn, shortened, textBoundary, toInput, toText, unescaped,
+} from './bytes.js';
 import { equivalent } from './dialog.js';
 import { difference } from './difference.js';
-import { hex, keyCommand, sentence, size, some, writeFailure } from './format.js';
+import { download } from './download.js';
+import { hex, keyCommand, number, sentence, size, some, writeFailure } from './format.js';
 import { History } from './history.js';
 import { indented } from './json.js';
 import { Live, shown } from './live.js';
-import { button, code, submitting, valueOf } from './widgets.js';
+import { button, code, commandBlock, pager, submitting, valueOf } from './widgets.js';
 
 /**
  * @typedef {import('./api.js').KeyValue & { group?: number }} KeyValue with the number of its group
@@ -21,8 +24,14 @@ import { button, code, submitting, valueOf } from './widgets.js';
  * @property {boolean} isDeletion
  */
 
-/** A value longer than this is shown in full only on request, because the browser takes seconds to lay it out. */
-const SHOWN_CHARACTERS = 10_000;
+/** A longer value is shown in parts of this many characters or bytes, because the browser can take minutes to lay it out. */
+const PART = 10_000;
+
+/**
+ * The most that the field for a value takes. With more, it would stop the page for seconds. The work for a line is its length times
+ * its characters beyond ASCII, because the browser's time grows like that if the direction or the script keeps changing.
+ */
+const MOST_EDITED = { characters: 250_000, lines: 10_000, work: 300_000_000 };
 
 /** @type {Map<string, Draft>} the edits that are neither saved nor cancelled, by group and key */
 let drafts = new Map();
@@ -52,6 +61,23 @@ function asText(bytes) {
   return { text: text ?? escapedLines(bytes), isEscaped: text === undefined, isCrlf };
 }
 
+/** @param {string} text */
+function fitsField(text) {
+  if (text.length > MOST_EDITED.characters) return false;
+  const lines = text.split('\n');
+  const work = lines.reduce((sum, line) => sum + line.length * line.replace(/\p{ASCII}+/gu, '').length, 0);
+  return lines.length <= MOST_EDITED.lines && work <= MOST_EDITED.work;
+}
+
+/** @param {string} group @param {string} key @param {KeyValue | undefined} kv */
+function editingInFile(group, key, kv) {
+  const [read, write] = [['get', '--raw'], ['put', ...(kv?.lease ? [`--lease=${hex(kv.lease)}`] : [])]].map((words) => keyCommand(words, key, group));
+  return [
+    'This value is too large for the editor.',
+    read && [' Save it in a file:', commandBlock(`${read} >value.bin`), 'Edit the file, and then write it:', commandBlock(`${write} <value.bin`)],
+  ];
+}
+
 /** @param {Draft} draft */
 function bytesIn({ text, isEscaped, isCrlf }) {
   return isEscaped ? unescaped(text) : fromText(isCrlf ? text.replaceAll('\n', '\r\n') : text);
@@ -66,23 +92,28 @@ function notesOn(text) {
   ];
 }
 
-/** @typedef {{ stored: string, formatted: string | undefined }} ValueProps */
-/** @typedef {{ isWhole: boolean, isFormatted: boolean }} ValueState */
+/** @typedef {{ bytes: string, text: string | undefined, formatted: string | undefined }} ValueProps */
+/** @typedef {{ part: number, isFormatted: boolean }} ValueState */
 
 /** @extends {Component<ValueProps, ValueState>} */
 class Value extends Component {
-  state = { isWhole: false, isFormatted: true };
+  state = { part: 0, isFormatted: true };
 
   render() {
-    const { stored, formatted } = this.props;
+    const { bytes, text, formatted } = this.props;
     const { isFormatted } = this.state;
-    const text = isFormatted ? formatted ?? stored : stored;
-    const isCut = !this.state.isWhole && text.length > SHOWN_CHARACTERS;
+    const whole = (isFormatted ? formatted : undefined) ?? text ?? bytes;
+    const parts = Math.max(1, Math.ceil(whole.length / PART));
+    const part = Math.min(this.state.part, parts - 1);
+    const [from, to] = [part, part + 1].map((each) => (text === undefined ? byteBoundary : textBoundary)(whole, each * PART));
+    const turn = (/** @type {number} */ step) => () => this.setState({ part: part + step });
     return [
-      h('pre', { id: 'value', tabIndex: 0 }, isCut ? `${text.slice(0, textBoundary(text, SHOWN_CHARACTERS))}…` : text),
-      isCut && h('p', { class: 'hint' }, 'This is the beginning. ', button('Show all', () => this.setState({ isWhole: true }))),
-      formatted && formatted !== stored && h('label', { class: 'hint' },
-        h('input', { id: 'formatted', type: 'checkbox', checked: isFormatted, onChange: () => this.setState({ isFormatted: !isFormatted }) }),
+      h('pre', { key: part, id: 'value', tabIndex: 0 },
+        part > 0 && '…', text === undefined ? escapedLines(whole.slice(from, to)) : whole.slice(from, to), to < whole.length && '…'),
+      parts > 1 && pager([`Part ${number(part + 1)} of ${number(parts)} `, button('Download', () => download('value.bin', [arrayOf(bytes)]))],
+        part > 0 && turn(-1), part + 1 < parts && turn(1)),
+      formatted && formatted !== text && h('label', { class: 'hint' },
+        h('input', { id: 'formatted', type: 'checkbox', checked: isFormatted, onChange: () => this.setState({ part: 0, isFormatted: !isFormatted }) }),
         'Format JSON'),
     ];
   }
@@ -93,7 +124,7 @@ export function bytesView(bytes, facts = `${size(bytes.length)}.`) {
   const text = toText(bytes);
   return [
     h('p', { class: 'hint' }, facts, text === undefined ? ' Bytes that are not visible text are written as \\xNN.' : notesOn(text)),
-    h(Value, { stored: text ?? escapedLines(bytes), formatted: text && indented(text) }),
+    h(Value, { bytes, text, formatted: text && indented(text) }),
   ];
 }
 
@@ -118,6 +149,7 @@ export class Editor extends Live {
   last;
   /** @type {import('./widgets.js').Children} the view of `last`, drawn once because it can be large */
   view;
+  /** @type {import('./widgets.js').Children} */
   message = this.draft ? 'This is your earlier edit. It is not saved yet.' : '';
   isSaving = false;
 
@@ -156,7 +188,7 @@ export class Editor extends Live {
     /** @type {HTMLElement | null} */ (document.querySelector(`#key ${selector}`))?.focus();
   }
 
-  /** @param {Draft | undefined} draft @param {string} [message] */
+  /** @param {Draft | undefined} draft @param {import('./widgets.js').Children} [message] */
   edit(draft, message = '') {
     if (!draft) this.drafts.delete(this.id);
     else if (this.drafts.has(this.id)) this.drafts.set(this.id, draft);
@@ -199,6 +231,7 @@ export class Editor extends Live {
     try {
       const bytes = bytesIn(draft);
       const next = draft.isEscaped ? asText(bytes) : { text: escapedLines(bytes), isEscaped: true };
+      if (!fitsField(next.text)) throw new Error('the value would then be too large for the editor');
       this.edit({ ...draft, ...next }, draft.isEscaped && next.isEscaped ? 'These bytes are not plain text.' : '');
     } catch (error) {
       this.edit(draft, sentence(error));
@@ -223,7 +256,7 @@ export class Editor extends Live {
     };
     return h('form', { onSubmit: submitting(() => this.save(draft, draft.base)) },
       draft.isDeletion ? [h('p', null, 'Delete this key?'), equivalent(keyCommand(['del'], this.props.path, this.props.group))] : [
-        h('label', { class: 'stacked' }, 'Value', h('textarea', { rows: 10, spellcheck: false, value: draft.text, onInput })),
+        h('label', { class: 'stacked' }, 'Value', h('textarea', { rows: 10, spellcheck: false, dir: draft.isEscaped ? 'ltr' : 'auto', value: draft.text, onInput })),
         h('label', null,
           h('input', { type: 'checkbox', checked: draft.isEscaped, onChange: () => this.toggleEscapes(draft) }),
           'Write bytes as \\xNN'),
@@ -236,12 +269,20 @@ export class Editor extends Live {
   }
 
   /** @param {KeyValue | undefined} kv */
+  startEdit(kv) {
+    const bytes = bytesOf(kv?.value);
+    // A character of a string stands for at most three bytes, so a longer value need not be converted.
+    const content = bytes.length <= 3 * MOST_EDITED.characters && asText(bytes);
+    if (content && fitsField(content.text)) this.edit({ base: kv, isDeletion: false, ...content });
+    else this.edit(undefined, editingInFile(this.props.group, this.props.path, kv));
+  }
+
+  /** @param {KeyValue | undefined} kv */
   overview(kv) {
-    const start = (/** @type {boolean} */ isDeletion) => () =>
-      this.edit({ base: kv, isDeletion, ...asText(bytesOf(kv?.value)) });
+    const startDeletion = () => this.edit({ base: kv, isDeletion: true, ...asText('') });
     return kv
-      ? [this.view, h('div', { class: 'row' }, button('Edit', start(false)), button('Delete…', start(true)))]
-      : [h('p', null, this.last ? 'This key has been deleted.' : 'This key does not exist.'), button('Create', start(false))];
+      ? [this.view, h('div', { class: 'row' }, button('Edit', () => this.startEdit(kv)), button('Delete…', startDeletion))]
+      : [h('p', null, this.last ? 'This key has been deleted.' : 'This key does not exist.'), button('Create', () => this.startEdit(kv))];
   }
 
   render() {
@@ -250,7 +291,7 @@ export class Editor extends Live {
       h('h2', { id: 'key-title', tabIndex: -1 }, code(shortened(path))),
       shown(this.current, ({ kv }) => [
         h('div', null, this.draft ? this.form(this.draft, kv) : this.overview(kv)),
-        h('p', { role: 'status', class: this.message && 'notice' }, this.message),
+        h('div', { role: 'status', class: this.message ? 'notice' : undefined }, this.message),
         this.last && h(History, { key: this.last.group, group, latest: this.last, isDeleted: !kv }),
       ], 'Your user may not read this key.'));
   }

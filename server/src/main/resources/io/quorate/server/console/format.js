@@ -3,6 +3,9 @@
 import { Code, hasCode, session } from './api.js';
 import { toInput } from './bytes.js';
 
+/** The most bytes of a key in a command. A system limits the length of arguments, and the browser is slow to lay out long words. */
+const LONGEST_ARGUMENT = 10_000;
+
 /** @param {string | number | bigint | undefined} whole */
 export function number(whole) {
   return BigInt(whole ?? 0).toLocaleString('en');
@@ -81,7 +84,12 @@ export function commandAt(words, group = 'default', urls = session.endpoints) {
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   const [start, rest] = [words.slice(0, end), words.slice(end + 1)];
   const all = rest.some((word) => word.startsWith('-')) ? [...start, ...options, '--', ...rest] : [...start, ...rest, ...options];
-  return ['quorate', ...all].map(quoted).join(' ');
+  return commandOnFiles(all);
+}
+
+/** A command without the options that reach a cluster. @param {string[]} words */
+export function commandOnFiles(words) {
+  return ['quorate', ...words].map(quoted).join(' ');
 }
 
 /** A command that calls only this node. @param {string[]} words */
@@ -89,8 +97,13 @@ export function commandHere(words) {
   return commandAt(words, 'default', [location.origin]);
 }
 
-/** @param {string[]} words @param {string} key bytes @param {string} group @returns {string | undefined} undefined unless the key is text */
+/** @param {string} bytes @returns {string | undefined} undefined unless the bytes are text that fits into a command */
+export function argumentOf(bytes) {
+  return bytes.length > LONGEST_ARGUMENT ? undefined : toInput(bytes);
+}
+
+/** @param {string[]} words @param {string} key bytes @param {string} group @returns {string | undefined} see {@link argumentOf} */
 export function keyCommand(words, key, group) {
-  const text = toInput(key);
+  const text = argumentOf(key);
   return text === undefined ? undefined : commandAt([...words, '--', text], group);
 }

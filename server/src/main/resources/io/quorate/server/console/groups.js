@@ -19,6 +19,9 @@ import { PagedTable, badge, button, empty, meter, twoLines, valueOf } from './wi
 /** With more groups than this, the table can be filtered and sorted. */
 const FEW_GROUPS = 5;
 
+/** A retention is shown in the largest unit that needs no rounding. @type {[number, string][]} */
+const RETENTION_UNITS = [[3_600_000, 'h'], [60_000, 'min'], [1000, 's'], [1, 'ms']];
+
 /** The comparators for sorting the table. The groups arrive sorted by name already. */
 const ORDERS = {
   name: () => 0,
@@ -62,10 +65,20 @@ function lagsOf({ nodes }, group) {
   }).join(', ') || 'none';
 }
 
+/** How much history a group keeps. @param {Group} group */
+function historyOf({ settings }) {
+  if (settings?.fits_history) return 'what fits';
+  if (Number(settings?.retention_revisions) > 0) return counted(settings?.retention_revisions, 'revision');
+  const millis = Number(settings?.retention_millis ?? 0);
+  const unit = RETENTION_UNITS.find(([length]) => millis % length === 0);
+  return millis > 0 && unit ? `${number(millis / unit[0])} ${unit[1]}` : 'all';
+}
+
 /** @param {Group} group */
 function sizeAndQuota(group) {
   const [bytes, quota] = [Number(group.size_in_use ?? 0), quotaOf(group)];
-  return quota === Infinity ? `${size(bytes)}, no quota` : meter(bytes, quota, `${size(bytes)} of ${size(quota)}`);
+  return twoLines(
+    quota === Infinity ? `${size(bytes)}, no quota` : meter(bytes, quota, `${size(bytes)} of ${size(quota)}`), `history: ${historyOf(group)}`);
 }
 
 /** @param {Group} group */
@@ -132,7 +145,8 @@ export class GroupTable extends Component {
       groups.length === 0
         ? empty('No group has such a name.')
         : h(PagedTable, { key: `${order} ${filter}`, size: 15, headings, rows: groups.map((group) => this.row(group)) }),
-      h('p', { class: 'hint' }, 'Sizes are estimates after compression, so they can be far below the sum of the values.'),
+      h('p', { class: 'hint' }, 'Sizes are estimates after compression, so they can be far below the sum of the values.'
+        + ' They include the history. A group that keeps what fits compacts its oldest history near its quota.'),
       isRoot && h('div', { class: 'row actions' }, button('Create group…', createGroup), button('Save backup…', saveBackup)),
     ];
   }

@@ -11,6 +11,7 @@ import { Live, shown } from './live.js';
 import { MachineSection } from './machine.js';
 import { Matches } from './matches.js';
 import { previewsOf } from './previews.js';
+import { ReadableKeys } from './readable-keys.js';
 import { go, href } from './route.js';
 import { Sizes } from './sizes.js';
 import { badge, button, code, empty, pager, section, submitting, table, valueOf } from './widgets.js';
@@ -19,10 +20,14 @@ import { badge, button, code, empty, pager, section, submitting, table, valueOf 
 
 const REDRAW_MILLIS = 500;
 
+/** Only the folders in this many bytes of a prefix get links of their own, because each link holds all folders before it. */
+const LINKED_BYTES = 500;
+
 /** @param {Route} route @param {boolean} [isTree] whether the group is a tree, whose root is the first slash */
 export function breadcrumbs({ view, group, prefix }, isTree = false) {
   const top = isTree ? '/' : '';
-  const parts = prefix.slice(top.length).match(/[^/]*\/|[^/]+/g) ?? [];
+  const linked = folderOf(prefix.slice(0, LINKED_BYTES));
+  const parts = [...linked.slice(top.length).match(/[^/]*\//g) ?? [], prefix.slice(linked.length)].filter(Boolean);
   return h('nav', { class: 'path', 'aria-label': 'Prefix' },
     h('a', { href: href({ view, group }) }, isTree ? 'Root' : 'All keys'),
     parts.map((part, index) =>
@@ -75,8 +80,6 @@ export class Search extends Component {
 
 /** A list with pages, and the live changes below its prefix. @extends {Live<BrowsingProps>} */
 export class Browsing extends Live {
-  /** @type {string[]} where the earlier pages begin */
-  earlier = [];
   isRedrawDue = false;
 
   feed = new Feed(this.props.route.group, this.props.route.prefix, () => {
@@ -104,17 +107,11 @@ export class Browsing extends Live {
     this.feed.stop();
   }
 
-  /** @param {string} summary @param {string} from where the loaded page begins @param {string | undefined} next */
-  pages(summary, from, next) {
+  /** @param {string} summary @param {{ from: string, previous: string, next: string | undefined }} page where it and its neighbours begin */
+  pages(summary, { from, previous, next }) {
     const { route } = this.props;
-    const forward = () => {
-      if (from !== route.from) return;
-      this.earlier.push(from);
-      go({ ...route, from: next });
-    };
-    return pager(from === route.from ? summary : 'Loading…',
-      from !== '' && (() => go({ ...route, from: this.earlier.pop() })),
-      next !== undefined && forward);
+    const turn = (/** @type {string} */ to) => () => from === route.from && go({ ...route, from: to });
+    return pager(from === route.from ? summary : 'Loading…', from !== '' && turn(previous), next !== undefined && turn(next));
   }
 
   /** @param {{ isCurrent: boolean }} listing @param {string} heading of the first column */
@@ -164,12 +161,12 @@ class Folder extends Browsing {
   }
 
   /** @param {import('./listing.js').Listing & { from: string }} listing */
-  entries({ entries, next, total, from }) {
+  entries({ entries, total, ...page }) {
     const { route } = this.props;
     if (total === '0') return empty(route.prefix ? 'No key has this prefix.' : 'This group has no keys yet.');
     return [
       table(['Name', 'Value', 'Size', 'Revision'], entries.map((entry) => this.row(entry))),
-      this.pages(`${counted(total, 'key')} in all`, from, next),
+      this.pages(`${counted(total, 'key')} in all`, page),
       h('div', { class: 'row actions' },
         button('Export…', () => exportKeys(route.group, route.prefix)),
         route.prefix && button(route.prefix.endsWith('/') ? 'Delete folder…' : 'Delete these keys…',
@@ -185,7 +182,7 @@ class Folder extends Browsing {
       h('div', { class: 'side' },
         section('listing', 'Keys', breadcrumbs(route),
           shown(this.listing, (listing) => this.entries(listing),
-            'Your user may not read all keys with this prefix. Enter a prefix that your roles allow.')),
+            h(ReadableKeys, { group, denial: 'Your user may not read all keys with this prefix.' }))),
         route.prefix !== folderOf(route.prefix) && h(Matches, { route })),
       h('div', { class: key ? 'side first' : 'side' },
         key && h(Editor, { key, group, path: key, revision, changed }),

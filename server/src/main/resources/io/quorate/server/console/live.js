@@ -144,11 +144,11 @@ export class Live extends Component {
  * @template T
  * @param {Poll<T>} poll
  * @param {(data: T) => import('./lib/preact.js').ComponentChildren} show
- * @param {string} [denied] what to say to a user without the rights
+ * @param {import('./lib/preact.js').ComponentChildren} [denied] what to say to a user without the rights
  */
 export function shown(poll, show, denied = 'Your user may not see this.') {
   const { data, error } = poll;
-  if (hasCode(error, Code.PERMISSION_DENIED)) return h('p', { class: 'empty' }, denied);
+  if (hasCode(error, Code.PERMISSION_DENIED)) return h('div', { class: 'empty' }, denied);
   if (data === undefined) {
     return error ? h('p', { class: 'notice bad' }, sentence(error)) : h('p', { class: 'empty' }, 'Loading…');
   }

@@ -5,10 +5,10 @@ import { call } from './api.js';
 import { bytesOf, shortened } from './bytes.js';
 import { number, size, some } from './format.js';
 import { Live, shown } from './live.js';
-import { PagedTable, code, empty, section } from './widgets.js';
+import { PagedTable, badge, code, empty, section } from './widgets.js';
 
 /**
- * @typedef {{ group: string, name?: string, calls?: string, refusals?: string, request_bytes?: string,
+ * @typedef {{ group: string, name?: string, calls?: string, refusals?: string, conflicts?: string, request_bytes?: string,
  *   response_bytes?: string, held_bytes?: string }} Load
  * @typedef {{ groups?: Load[], users?: Load[], addresses?: Load[], prefixes?: Load[], missing_nodes?: string[] }} Top
  */
@@ -26,7 +26,9 @@ function loadTop(signal) {
 /** @param {string} title @param {string} kind the heading of the names; empty for groups @param {Load[]} [loads] */
 function loadTable(title, kind, loads = []) {
   const hasMemory = kind !== 'Prefix';
-  const headings = [kind, 'Group', 'Calls/s', 'Refused/s', 'In/s', 'Out/s', hasMemory ? 'Memory' : ''].filter(Boolean);
+  const hasConflicts = kind === '' || kind === 'Prefix';
+  const headings = [kind, 'Group', 'Calls/s', 'Refused/s', hasConflicts ? 'Conflicts/s' : '', 'In/s', 'Out/s', hasMemory ? 'Memory' : '']
+    .filter(Boolean);
   const rows = loads.map((load) => ({
     key: `${load.group} ${load.name}`,
     cells: [
@@ -34,6 +36,7 @@ function loadTable(title, kind, loads = []) {
       load.group,
       number(load.calls),
       number(load.refusals),
+      ...(hasConflicts ? [load.conflicts ? badge('warn', number(load.conflicts)) : '0'] : []),
       size(load.request_bytes),
       size(load.response_bytes),
       ...(hasMemory ? [size(load.held_bytes)] : []),
@@ -51,6 +54,7 @@ export class LoadView extends Live {
   render() {
     return shown(this.top, (top) => h('div', { class: 'side' },
       h('p', { class: 'hint' }, 'The heaviest loads of one second, summed over all nodes. This page’s own calls count too.',
+        ' A conflict aborts a transaction, and counts for the group and the prefix of the key that caused it.',
         top.missing_nodes && ` The load of ${some(top.missing_nodes)} is missing.`),
       loadTable('Groups', '', top.groups),
       loadTable('Users', 'User', top.users),

@@ -3,7 +3,7 @@
 import { h } from './lib/preact.js';
 import { counted, some } from './format.js';
 import { shown } from './live.js';
-import { PagedTable, badge, code, section } from './widgets.js';
+import { PagedTable, badge, section } from './widgets.js';
 
 /** @typedef {import('./overview.js').Group} Group */
 
@@ -47,6 +47,6 @@ export function localReadsSection(overview) {
     waiting.length > 0 && h('p', { class: 'notice warn' },
       `Most reads of ${some(waiting)} are not local. If that lasts, raise the delay, or turn it off to speed up the writes.`),
     h('p', { class: 'hint' }, 'Each write takes longer by the delay. With at least the suggested delay, a linearizable read rarely'
-      + ' waits for a round trip. The role root sets it under Settings, or with ', code('quorate group set NAME --local-reads DELAY'), '.'),
+      + ' waits for a round trip. The role root sets it under Groups, with Settings.'),
   ]));
 }

@@ -1,7 +1,7 @@
 // The login form, for a cluster with authentication.
 
 import { Component, h } from './lib/preact.js';
-import { Code, diagnose, hasCode, logIn } from './api.js';
+import { Code, diagnose, hasCode, logIn, session } from './api.js';
 import { sentence } from './format.js';
 import { submitting, valueOf } from './widgets.js';
 
@@ -39,9 +39,10 @@ export class Login extends Component {
 
   render() {
     const isExposed = !window.isSecureContext;
+    const reason = this.props.hasExpired ? 'Your login has ended. Log in again to continue.' : 'The console has the rights of your user.';
     return h('section', { id: 'login' },
       h('h2', null, 'Log in'),
-      h('p', null, this.props.hasExpired ? 'Your login has ended. Log in again to continue.' : 'The console has the rights of your user.'),
+      session.farewell ? h('p', { class: 'notice good', role: 'status' }, session.farewell) : h('p', null, reason),
       isExposed && h('p', { class: 'notice warn' }, 'This connection has no TLS. Your password travels in plain text.'),
       h('form', { onSubmit: submitting(() => this.submit()) },
         this.field('name', 'User', { autocomplete: 'username' }),

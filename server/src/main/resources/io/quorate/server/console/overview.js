@@ -7,6 +7,7 @@ import { byName, hex } from './format.js';
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
  *   size_in_use?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
  *   settings?: { quota_bytes?: string, owner?: string, replicas?: number, max_calls?: string, max_write_bytes?: string,
+ *     retention_millis?: string, retention_revisions?: string, fits_history?: boolean,
  *     zones?: { names: string[] }, learner_zones?: { names: string[] }, leader_zone?: string },
  *   following?: { phase: string, endpoints: string[], revisions_behind?: string, millis_since_report?: string },
  *   local_reads_millis?: number, suggested_local_reads_millis?: number,

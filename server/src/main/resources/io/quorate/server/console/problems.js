@@ -5,7 +5,7 @@ import { call } from './api.js';
 import { commandAt } from './format.js';
 import { changesOf } from './placement.js';
 import { showSizes } from './sizes.js';
-import { badge, button, code, commandBlock, empty } from './widgets.js';
+import { badge, button, commandBlock, empty } from './widgets.js';
 
 /**
  * @typedef {{ severity?: 'FAILURE' | 'OUTAGE', what: string, remedy: string, commands?: { words: string[], group?: string }[],
@@ -40,6 +40,6 @@ export function problemList(findings, isConfirmed, allIsWell) {
   }
   return [
     findings.slice(0, MOST_FINDINGS).map(notice),
-    findings.length > MOST_FINDINGS && h('p', null, code('quorate status'), ` lists all ${findings.length} problems.`),
+    findings.length > MOST_FINDINGS && [h('p', null, `To list all ${findings.length} problems:`), commandBlock(commandAt(['status']))],
   ];
 }

@@ -141,11 +141,11 @@ class Children extends Browsing {
     return h('div', { class: 'columns even' },
       h('div', { class: 'side' },
         section('children', 'Znodes', breadcrumbs(route, true),
-          shown(this.listing, ({ children, total, from, next }) => total === '0'
+          shown(this.listing, ({ children, total, ...page }) => total === '0'
             ? empty(isFolder ? 'No znode is below this path.' : 'No child has a name that begins like this.')
             : [
               table(['Name', 'Kind', 'Children', 'Data'], children.map((child) => this.row(child))),
-              this.pages(`${counted(total, 'child', 'children')}${isFolder ? '' : ' with this prefix'}`, from, next),
+              this.pages(`${counted(total, 'child', 'children')}${isFolder ? '' : ' with this prefix'}`, page),
               h('div', { class: 'row actions' }, button('Export data…', () => exportKeys(group, prefix))),
             ], `Your user may not list these znodes. ${NEEDS_GROUP}`))),
       h('div', { class: key ? 'side first' : 'side' }, h(Details, { key: path, group, path }), this.changes(this.listing, 'Znode')));

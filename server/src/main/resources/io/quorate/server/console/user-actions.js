@@ -1,9 +1,9 @@
 // The actions that change users and roles.
 
-import { call } from './api.js';
-import { below, bytesOf, endOf, fromText, shortened, toInput, visibleName } from './bytes.js';
+import { call, requireLogin, session } from './api.js';
+import { below, bytesOf, endOf, fromText, shortened, visibleName } from './bytes.js';
 import { confirm } from './dialog.js';
-import { commandAt } from './format.js';
+import { argumentOf, commandAt } from './format.js';
 
 /** @typedef {{ permType?: string, key?: string, range_end?: string }} Permission */
 
@@ -24,6 +24,18 @@ function command(words, names, group) {
   return commandAt([...words, '--', ...names], group);
 }
 
+/**
+ * Changes a user. If it is the one who is logged in, that ends the login, so the form for the next one reports the outcome.
+ *
+ * @param {string} path @param {{ name: string, password?: string }} request @param {string | undefined} tenant the user's tenant @param {string} outcome
+ */
+async function changeUser(path, request, tenant, outcome) {
+  const isOwn = [request.name, `${request.name}@${tenant}`].includes(session.user);
+  await change(path, request);
+  if (isOwn) requireLogin(outcome);
+  return undefined;
+}
+
 /** Where a role applies. @param {string | undefined} tenant */
 function scopeOf(tenant) {
   return tenant ? `the group ${tenant}` : 'all groups';
@@ -37,32 +49,35 @@ export function addUser(tenant) {
       + (tenant ? `It logs in as NAME@${tenant}.` : 'With a name such as app@shop, it belongs to the tenant of the group shop.'),
     verb: 'Add user',
     fields: { name: NAME, password: PASSWORD },
-    // Without --new-user-password, the command takes the text after a colon as the password.
-    command: ({ name }) => command(['user', 'add', ...(name.includes(':') ? ['--new-user-password=PASSWORD'] : [])], [name || 'NAME']),
+    // The command takes the text after a colon as the password.
+    command: ({ name }) => (name.includes(':') ? undefined : command(['user', 'add'], [name])),
     run: ({ name, password }) => change('user/add', { name, password }),
   });
 }
 
-/** @param {string} name */
-export function changePassword(name) {
+/** @param {string} name @param {string | undefined} tenant the user's tenant */
+export function changePassword(name, tenant) {
   confirm({
     title: `Change the password of ${visibleName(name)}`,
     effect: 'All logins of this user end.',
     verb: 'Change password',
     fields: { password: PASSWORD },
     command: () => command(['user', 'passwd'], [name]),
-    run: ({ password }) => change('user/changepw', { name, password }).then(() => 'The password is changed.'),
+    run: async ({ password }) => {
+      await changeUser('user/changepw', { name, password }, tenant, 'Your password is changed. Log in with the new one.');
+      return 'The password is changed.';
+    },
   });
 }
 
-/** @param {string} name @param {string | undefined} home */
-export function deleteUser(name, home) {
+/** @param {string} name @param {string | undefined} home @param {string | undefined} tenant the user's tenant */
+export function deleteUser(name, home, tenant) {
   confirm({
     title: `Delete the user ${visibleName(name)}`,
     effect: `All logins and watches of this user end.${home ? ` The group ${home}, which it owns, stays with its keys.` : ''}`,
     verb: 'Delete user',
     command: () => command(['user', 'delete'], [name]),
-    run: () => change('user/delete', { name }),
+    run: () => changeUser('user/delete', { name }, tenant, 'Your user is deleted. Log in as another one to continue.'),
   });
 }
 
@@ -72,7 +87,7 @@ export function grantRole(user, roles, tenant) {
     title: `Grant a role to ${visibleName(user)}`,
     effect: `The user gets its permissions in ${scopeOf(tenant)}. The role root ${tenant ? 'administers the tenant' : 'may do everything'}.`,
     verb: 'Grant role',
-    fields: { role: { label: 'Role', options: roles.map((role) => ({ value: role, text: visibleName(role) })) } },
+    fields: { role: { label: 'Role', prompt: 'Choose a role', options: roles.map((role) => ({ value: role, text: visibleName(role) })) } },
     command: ({ role }) => command(['user', 'grant-role'], [user, role]),
     run: ({ role }) => change('user/grant', { user, role }),
   });
@@ -95,7 +110,7 @@ export function addRole() {
     effect: 'The role begins without permissions.',
     verb: 'Add role',
     fields: { name: NAME },
-    command: ({ name }) => command(['role', 'add'], [name || 'NAME']),
+    command: ({ name }) => command(['role', 'add'], [name]),
     run: ({ name }) => change('role/add', { name }),
   });
 }
@@ -115,18 +130,20 @@ export function deleteRole(role, tenant) {
 export function grantPermission(role, group) {
   confirm({
     title: `Grant a permission to the role ${visibleName(role)}`,
-    effect: `It applies in the group ${group}, and replaces one for the same keys. An empty prefix covers all keys.`,
+    effect: `It applies in the group ${group}, and replaces one for the same keys.`,
     verb: 'Grant permission',
     fields: {
       access: { label: 'Access', options: Object.entries(ACCESS).map(([value, text]) => ({ value, text })) },
-      extent: { label: 'Keys', options: [{ value: 'prefix', text: 'all with a prefix' }, { value: 'key', text: 'one key' }] },
-      key: { label: 'Prefix or key, as plain text', attributes: { required: false } },
+      extent: {
+        label: 'Keys',
+        options: [{ value: 'prefix', text: 'all with a prefix' }, { value: 'key', text: 'one key' }, { value: 'all', text: 'all keys of the group' }],
+      },
+      key: { label: 'Prefix or key, as plain text', applies: ({ extent }) => extent !== 'all' },
     },
-    command: ({ access, extent, key }) =>
-      command(['role', 'grant-permission', ...(extent === 'prefix' ? ['--prefix'] : [])], [role, access.toLowerCase(), key], group),
-    run: async ({ access, extent, key }) => {
-      if (extent === 'key' && !key) throw new Error('enter the key');
-      const keys = extent === 'prefix' ? below(fromText(key)) : { key: btoa(fromText(key)) };
+    command: ({ access, extent, key }) => command(
+      ['role', 'grant-permission', ...(extent === 'key' ? [] : ['--prefix'])], [role, access.toLowerCase(), extent === 'all' ? '' : key], group),
+    run: ({ access, extent, key }) => {
+      const keys = extent === 'key' ? { key: btoa(fromText(key)) } : below(extent === 'all' ? '' : fromText(key));
       return change('role/grant', { name: role, perm: { permType: access, ...keys } }, group);
     },
   });
@@ -146,7 +163,7 @@ export function keysOf(permission) {
 /** @param {string} role @param {string} group @param {Permission} permission */
 export function revokePermission(role, group, permission) {
   const { text, flags, keys } = keysOf(permission);
-  const words = keys.flatMap((key) => toInput(key) ?? []);
+  const words = keys.flatMap((key) => argumentOf(key) ?? []);
   confirm({
     title: `Revoke a permission of the role ${visibleName(role)}`,
     effect: `The role loses its access to ${text} in the group ${group}.`,

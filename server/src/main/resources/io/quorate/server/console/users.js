@@ -94,7 +94,7 @@ export class UsersView extends Live {
     const home = this.props.groups.find((group) => group.settings?.owner === name)?.name;
     const tenant = this.tenantOf(name);
     const root = this.rootOf(tenant);
-    // The role root can be granted without being added. It comes last, so that it is not the default choice.
+    // The role root can be granted without being added.
     const others = [...(this.roles.data?.names ?? []).filter((role) => role !== root && this.tenantOf(role) === tenant), root]
       .filter((role) => !roles.includes(role));
     const isOwnOwner = Boolean(home && this.props.home);
@@ -110,8 +110,8 @@ export class UsersView extends Live {
         [
           !home && others.length > 0 && button('Grant role…', () => actions.grantRole(name, others, tenant), `to ${name}`),
           // Within a tenant, only the owner may change the owner's password, and nobody may delete the owner.
-          (!isOwnOwner || [name, ''].includes(session.user)) && button('Change password…', () => actions.changePassword(name), `of ${name}`),
-          !isOwnOwner && !this.mustStay(name) && button('Delete…', () => actions.deleteUser(name, home), name),
+          (!isOwnOwner || [name, ''].includes(session.user)) && button('Change password…', () => actions.changePassword(name, tenant), `of ${name}`),
+          !isOwnOwner && !this.mustStay(name) && button('Delete…', () => actions.deleteUser(name, home, tenant), name),
         ],
       ],
     };

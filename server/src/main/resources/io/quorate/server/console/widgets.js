@@ -76,7 +76,7 @@ export function table(headings, rows) {
 /**
  * Buttons for the pages of a list. A button keeps the focus when the end of the list is reached.
  *
- * @param {string} text @param {(() => void) | false} previous @param {(() => void) | false} next
+ * @param {Children} text @param {(() => void) | false} previous @param {(() => void) | false} next
  */
 export function pager(text, previous, next) {
   const step = (/** @type {string} */ label, /** @type {(() => void) | false} */ action) =>

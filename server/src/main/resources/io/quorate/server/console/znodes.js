@@ -2,7 +2,7 @@
 // of the store define their layout.
 
 import { range } from './api.js';
-import { below, bytesOf, folderOf } from './bytes.js';
+import { below, bytesOf, folderOf, lastKeys } from './bytes.js';
 import { hex } from './format.js';
 
 /**
@@ -103,12 +103,15 @@ export async function znodeAt(path, options) {
 export async function childrenOf(prefix, from, options) {
   const [folder, keys] = [folderOf(prefix), statKey(prefix)];
   const first = from.startsWith(prefix) ? keys + from.slice(prefix.length) : keys;
-  const [{ kvs = [], count: left = '0' }, all] = await Promise.all([
+  const [{ kvs = [], count: left = '0' }, all, before] = await Promise.all([
     range({ ...below(keys, first), limit: PAGE + 1 }, options),
     first === keys ? undefined : range({ ...below(keys), count_only: true }, options),
+    first === keys ? undefined : range({ ...lastKeys(keys, first), limit: PAGE }, options),
   ]);
-  const found = kvs.map((kv) => ({ path: folder + bytesOf(kv.key).slice(statKey(folder).length), znode: znodeIn(kv) }));
-  return { children: found.slice(0, PAGE), next: found.at(PAGE)?.path, total: all ? all.count ?? '0' : left };
+  const pathOf = (/** @type {import('./api.js').KeyValue} */ kv) => folder + bytesOf(kv.key).slice(statKey(folder).length);
+  const found = kvs.map((kv) => ({ path: pathOf(kv), znode: znodeIn(kv) }));
+  const previous = before?.kvs && before.more ? pathOf(before.kvs[PAGE - 1]) : '';
+  return { children: found.slice(0, PAGE), previous, next: found.at(PAGE)?.path, total: all ? all.count ?? '0' : left };
 }
 
 /** @param {bigint} id @param {Options} options @returns undefined if the session has ended */

@@ -4,6 +4,7 @@ import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
@@ -272,6 +273,42 @@ public final class Browser implements AutoCloseable {
     return file;
   }
 
+  /// Begins to record which code of the pages runs.
+  void startCoverage() {
+    tab.call("Profiler.enable", Map.of());
+    tab.call("Profiler.startPreciseCoverage", Map.of("callCount", true, "detailed", true));
+  }
+
+  ScriptCoverage coverage() {
+    return new Gson()
+        .fromJson(tab.call("Profiler.takePreciseCoverage", Map.of()), ScriptCoverage.class);
+  }
+
+  /// The CPU time that the tab's main thread takes for an action, and for drawing its result.
+  Duration cpuTimeOf(Runnable action) {
+    tab.call("Performance.enable", Map.of("timeDomain", "threadTicks"));
+    double before = taskSeconds();
+    action.run();
+    awaitFrame();
+    double seconds = taskSeconds() - before;
+    tab.call("Performance.disable", Map.of());
+    return Duration.ofMillis(Math.round(1_000 * seconds));
+  }
+
+  private double taskSeconds() {
+    return tab.call("Performance.getMetrics", Map.of()).getAsJsonArray("metrics").asList().stream()
+        .map(JsonElement::getAsJsonObject)
+        .filter(metric -> metric.get("name").getAsString().equals("TaskDuration"))
+        .findAny()
+        .orElseThrow()
+        .get("value")
+        .getAsDouble();
+  }
+
+  private void awaitFrame() {
+    eval("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+  }
+
   public void resize(int width, int height) {
     tab.call(
         "Emulation.setDeviceMetricsOverride",
@@ -286,7 +323,7 @@ public final class Browser implements AutoCloseable {
 
   /// Saves the window as `target/screenshots/NAME.png`.
   public void screenshot(String name) throws IOException {
-    eval("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+    awaitFrame();
     var data = tab.call("Page.captureScreenshot", Map.of()).get("data").getAsString();
     var directory = Files.createDirectories(Path.of("target", "screenshots"));
     Files.write(directory.resolve(name + ".png"), Base64.getDecoder().decode(data));

@@ -15,6 +15,7 @@ import io.quorate.api.quorate.ReservedPart;
 import io.quorate.api.quorate.ReservedRange;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.TransactionsGrpc;
+import io.quorate.client.GroupOptions;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.Member;
 import io.quorate.client.ProtocolSwitch;
@@ -27,6 +28,7 @@ import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -138,6 +140,42 @@ class ConsoleIT {
     }
   }
 
+  @Test
+  void groupsShowTheirRulesForHistory() throws Exception {
+    page.open("cluster");
+    page.awaitRow("#groups", "orders", "history: what fits");
+    Map.of(
+            "90 min", GroupOptions.NONE.retain(Duration.ofMinutes(90)),
+            "1,000 revisions", GroupOptions.NONE.retainRevisions(1_000),
+            "all", GroupOptions.NONE.retain(Duration.ZERO))
+        .forEach((rule, options) -> {
+          client.groups().configure("orders", options);
+          page.awaitRow("#groups", "orders", "history: " + rule);
+        });
+    client.groups().configure("orders", GroupOptions.NONE.retainByFlags());
+  }
+
+  @Test
+  void loadShowsWhereTransactionsConflict() throws Exception {
+    page.open("load");
+    var orders = client.inGroup("orders");
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofMillis(20))
+        .untilAsserted(() -> {
+          var transaction = client.begin();
+          var _ = transaction.in("orders").get("stock/apples");
+          orders.put("stock/apples", "2");
+          transaction.put("sold/1", "an apple");
+          assertThat(transaction.commit()).isFalse();
+          assertThat(browser.text("#load-group tr:has(.badge) [data-label=Group]"))
+              .isEqualTo("orders");
+          assertThat(browser.text("#load-prefix tr:has(.badge) [data-label=Prefix]"))
+              .isEqualTo("stock/");
+        });
+    page.looksRight("conflicts");
+  }
+
   /// The two names differ only in case, so one snapshot needs a suffix.
   @Test
   void groupIsCreatedAndABackupIsSaved(@TempDir Path folder) throws Exception {
@@ -247,24 +285,32 @@ class ConsoleIT {
     assertThat(orders.get(queue + "a")).isPresent();
   }
 
-  /// A reservation lasts two seconds, so the test keeps making new ones.
   @Test
   void openTransactionsAreShown() {
     page.open("locks");
     browser.awaitText("#transactions", "No transaction has locked keys");
     try (var node = Node.at(cluster.addresses().getFirst())) {
-      long lease = client.leases().grant(Duration.ofMinutes(5)).id();
-      var open = OpenSessionRequest.newBuilder().setLeaseId(lease).build();
-      var session = SessionsGrpc.newBlockingStub(node.channel()).open(open).getSession();
-      var number = new AtomicInteger();
-      await()
-          .atMost(PATIENCE)
-          .pollInterval(Duration.ofMillis(500))
-          .untilAsserted(() -> {
-            reserve(node, session, number.incrementAndGet());
-            assertThat(browser.text("#transactions")).contains("prepared", "default: reserved/");
-          });
+      awaitReservation(
+          client,
+          node,
+          () ->
+              assertThat(browser.text("#transactions")).contains("prepared", "default: reserved/"));
     }
+  }
+
+  /// A reservation lasts two seconds, so this keeps making new ones until a check passes.
+  static void awaitReservation(QuorateClient client, Node node, Runnable check) {
+    long lease = client.leases().grant(Duration.ofMinutes(5)).id();
+    var open = OpenSessionRequest.newBuilder().setLeaseId(lease).build();
+    var session = SessionsGrpc.newBlockingStub(node.channel()).open(open).getSession();
+    var number = new AtomicInteger();
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(() -> {
+          reserve(node, session, number.incrementAndGet());
+          check.run();
+        });
   }
 
   private static void reserve(Node node, String session, int number) {

@@ -1,5 +1,6 @@
 package io.quorate.system.pages;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -16,14 +17,20 @@ import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.ByteCounter;
 import io.quorate.system.Cluster;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The console's view of keys, and its login, with one node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -334,8 +341,135 @@ class ConsoleKeysIT {
     assertThat(browser.text("main")).hasSizeLessThan(15_000);
     page.looksRight("long");
 
-    browser.click("#key button", "Show all");
-    browser.awaitText("#value", "after");
+    for (int part = 2; part <= 21; part++) {
+      browser.click("#key button", "Next");
+      browser.awaitText("#key .pager", "Part %s of 41".formatted(part));
+    }
+    assertThat(browser.text("#value")).startsWith("…afterx");
+    browser.click("#key button", "Download");
+    assertThat(browser.awaitDownload("value.bin")).hasContent(half + "after" + half);
+  }
+
+  /// Each value has a shape that is costly in its own way. The smaller sizes just fit the editor.
+  @ParameterizedTest
+  @CsvSource({
+    "binary, 1400000",
+    "binary, 25000",
+    "word, 1400000",
+    "word, 240000",
+    "lines, 1400000",
+    "lines, 9000",
+    "accents, 240000",
+    "Arabic, 240000",
+    "Arabic, 36000",
+    "invisible, 1400000",
+    "JSON, 480000"
+  })
+  void noValueFreezesThePage(String shape, int size) {
+    var key = "large/%s/%s".formatted(shape, size);
+    for (int version = 0; version < 2; version++) {
+      client.put(Put.of(ByteSequence.of(key), valueWith(shape, size - 12 * version)));
+    }
+    page.open("keys?prefix=none/");
+    assertQuick(
+        key + ": open",
+        () -> {
+          browser.eval("location.hash = 'keys?prefix=%1$s&key=%1$s'".formatted(key));
+          browser.awaitText("#history", "Version 1");
+        });
+    assertQuick(key + ": next", () -> browser.click("#key button", "Next"));
+    assertQuick(key + ": delete", () -> browser.click("#key button", "Delete…"));
+    browser.click("#key button", "Cancel");
+    assertQuick(
+        key + ": edit",
+        () -> {
+          browser.click("#key button", "Edit");
+          browser.awaitTrue("document.querySelector('#key :is(textarea, .command)')");
+        });
+    if (browser.count("textarea") > 0) {
+      assertQuick(key + ": escapes", () -> browser.click("#key form [type=checkbox]"));
+    }
+  }
+
+  private static ByteSequence valueWith(String shape, int size) {
+    if (shape.equals("binary")) {
+      var bytes = new byte[size];
+      new Random(size).nextBytes(bytes);
+      return ByteSequence.of(bytes);
+    } else if (shape.equals("JSON")) {
+      return ByteSequence.of("[".repeat(20) + "1,".repeat(size / 2) + "1" + "]".repeat(20));
+    }
+    var unit =
+        Map.of(
+                "word",
+                "x",
+                "lines",
+                "\n",
+                "accents",
+                Character.toString(0x301),
+                "Arabic",
+                "ب1",
+                "invisible",
+                Character.toString(0x200b))
+            .getOrDefault(shape, shape);
+    return ByteSequence.of(size % 100 + unit.repeat(size / unit.getBytes(UTF_8).length));
+  }
+
+  private void assertQuick(String step, Runnable action) {
+    assertThat(browser.cpuTimeOf(action)).as(step).isLessThan(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void noKeyFreezesThePage() {
+    client.groups().create("paths");
+    client.inGroup("paths").put("a/".repeat(100_000) + "k", "v");
+    page.open("keys?group=paths&prefix=none/");
+    assertQuick(
+        "open",
+        () -> {
+          browser.eval(
+              """
+              { const prefix = 'a/'.repeat(100_000);
+                location.hash = `keys?group=paths&prefix=${prefix}&key=${prefix}k`; }
+              """);
+          browser.awaitText("#history", "Version 1");
+        });
+    assertQuick("delete", () -> browser.click("#key button", "Delete…"));
+    browser.awaitText("#key", "No command does the same");
+    assertQuick(
+        "end",
+        () ->
+            browser.eval(
+                "import('./bytes.js').then((it) => it.endOf('\\xff'.repeat(200_000) +"
+                    + " 'a').length)"));
+  }
+
+  /// Each third entry is a folder, so that a page has more keys than entries.
+  @Test
+  void previousLeadsToThePageBeforeAfterBackAndAfterAReload() {
+    var puts = new ArrayList<Operation>();
+    for (int i = 100; i < 180; i++) {
+      for (var end : i % 3 == 0 ? List.of("/a", "/b/c") : List.of("")) {
+        puts.add(Put.of("pages/" + i + end, ""));
+      }
+    }
+    client.transact(new Transaction(List.of(), puts, List.of()));
+    page.open("keys?prefix=pages/");
+    turn("Next", "125");
+    turn("Next", "150/");
+    browser.eval("history.back()");
+    browser.awaitText("#listing tbody tr:first-child", "125");
+    turn("Previous", "100");
+    assertThat(browser.eval("location.hash").getAsString()).doesNotContain("from");
+
+    page.open("keys?prefix=pages/&from=pages/175");
+    turn("Previous", "150/");
+    turn("Previous", "125");
+  }
+
+  private void turn(String button, String firstName) {
+    browser.click("#listing button", button);
+    browser.awaitText("#listing tbody tr:first-child a", firstName);
   }
 
   @Test
@@ -393,6 +527,7 @@ class ConsoleKeysIT {
       root.put("other/key", "secret");
       root.auth().addRole("app");
       root.auth().grantPermission("app", Permission.Access.READ, KeyRange.prefix("mine/"));
+      root.auth().grantPermission("app", Permission.Access.WRITE, KeyRange.prefix("inbox/"));
       root.auth().addUser("ann", "password");
       root.auth().grantRole("ann", "app");
 
@@ -408,7 +543,8 @@ class ConsoleKeysIT {
       assertThat(browser.count("#nodes button, #groups button")).isZero();
 
       browser.click("header a", "Keys");
-      browser.awaitText("#listing", "Enter a prefix that your roles allow");
+      browser.awaitText("#listing li", "the prefix mine/");
+      assertThat(browser.text("#listing li")).isEqualTo("the prefix mine/");
       browser.type("#search input", "mine/");
       browser.press("Enter");
       browser.click("#listing tbody a", "key");

@@ -40,6 +40,15 @@ record ConsolePage(Browser browser, String origin) {
         "[...document.querySelectorAll('%s tbody tr')].some(row => %s)".formatted(section, test));
   }
 
+  /// Selects an option in the open dialog.
+  void choose(String field, String value) {
+    var select = "document.querySelector('dialog [name=%s]')".formatted(field);
+    browser.awaitTrue(select);
+    browser.eval(
+        "%1$s.value = %2$s; %1$s.dispatchEvent(new Event('input'))"
+            .formatted(select, new JsonPrimitive(value)));
+  }
+
   /// Confirms the open dialog, and closes it after it has reported an outcome.
   void confirm(String command, String outcome) {
     browser.awaitText("dialog .command", command);

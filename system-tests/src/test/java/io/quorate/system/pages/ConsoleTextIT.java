@@ -78,7 +78,12 @@ class ConsoleTextIT {
     page.open("keys?prefix=direction/&key=direction/1");
     browser.awaitTrue("document.querySelector('#listing .preview')?.matches(':dir(rtl)') === true");
     browser.awaitTrue("document.querySelectorAll('#listing .escaped:dir(ltr)').length === 2");
+    browser.awaitTrue("document.querySelector('#history ins:dir(rtl)')");
+    browser.click("#key button", "Edit");
+    browser.awaitTrue("document.querySelector('textarea:dir(rtl)')");
     page.looksRight("direction");
+    browser.click("#key form [type=checkbox]");
+    browser.awaitTrue("document.querySelector('textarea:dir(ltr)')");
   }
 
   @Test

@@ -108,6 +108,7 @@ class SafeConsoleIT {
     assertThat(browser.text("dialog")).doesNotContain("her secret");
     page.confirm("quorate user add '<b>ann'");
     browser.click("#users button", "Grant role… to <b>ann");
+    page.choose("role", "app");
     page.confirm("quorate user grant-role '<b>ann' app");
     page.awaitRow("#users", "<b>ann", "app");
     page.looksRight("users");

@@ -65,13 +65,17 @@ class TenantConsoleIT {
     browser.type("dialog [name=password]", PASSWORD);
     page.confirm("quorate user add app");
     browser.click("#users button", "Grant role… to app");
+    page.choose("role", "orders");
     page.confirm("quorate user grant-role app orders");
     page.awaitRow("#users", "logs in as app@shop", "orders");
     assertThat(browser.count("#users [aria-label='Delete… ann']")).isZero();
     assertThat(browser.text("main")).doesNotContain("of-cluster");
     page.looksRight("tenant-users");
 
-    open("keys?prefix=orders/", "app@shop");
+    open("keys", "app@shop");
+    browser.awaitText("#listing", "Your roles let you read");
+    page.looksRight("readable");
+    browser.click("#listing li a", "the prefix orders/");
     page.awaitRow("#listing", "paid");
     assertThat(browser.text("#group option")).isEqualTo("shop");
     assertThat(browser.text("header")).doesNotContain("Map");
@@ -80,11 +84,38 @@ class TenantConsoleIT {
     page.awaitRow("#roles", "orders@shop", "read the prefix orders/", "in shop");
     page.looksRight("all-users");
     browser.click("#users button", "Grant role… to app@shop");
-    assertThat(browser.text("dialog option")).isEqualTo("root@shop");
+    assertThat(browser.text("dialog option")).isEqualTo("Choose a role\nroot@shop");
+    browser.click("dialog .primary");
+    assertThat(browser.text("dialog [role=status]")).isEmpty();
+    assertThat(root.auth().rolesOf("app@shop")).containsExactly("orders@shop");
+    page.looksRight("grant-role");
+    page.choose("role", "root@shop");
     page.confirm("quorate user grant-role app@shop root@shop");
     open("users", "app@shop");
     page.awaitRow("#users", "ann", "owner of shop");
     assertThat(browser.count("#users [aria-label$=' ann']")).isZero();
+  }
+
+  @Test
+  void userLearnsThatItsOwnChangeHasEndedItsLogin() throws Exception {
+    createTenant("wiki", "wes");
+    root.auth().addUser("admin@wiki", PASSWORD);
+    root.auth().grantRole("admin@wiki", "root@wiki");
+    open("users", "admin@wiki");
+    browser.click("#users button", "Change password… of admin");
+    browser.type("dialog input", "another");
+    browser.press("Enter");
+    browser.awaitText("#login", "Your password is changed. Log in with the new one.");
+    page.looksRight("own-password");
+
+    page.logIn("admin@wiki", "another");
+    root.auth().changePassword("admin@wiki", PASSWORD);
+    browser.awaitText("#login", "Your login has ended");
+
+    page.logIn("admin@wiki", PASSWORD);
+    browser.click("#users button", "Delete… admin");
+    browser.click("dialog .primary");
+    browser.awaitText("#login", "Your user is deleted.");
   }
 
   @Test

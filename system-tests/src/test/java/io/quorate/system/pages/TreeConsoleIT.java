@@ -191,6 +191,9 @@ class TreeConsoleIT {
     browser.awaitText("#children .pager", "5,000 children");
     browser.click("#children button", "Previous");
     browser.awaitText("#children tbody tr:first-child", "job-10000");
+    open("keys?group=solr&prefix=/queue/&from=/queue/job-10050", "root");
+    browser.click("#children button", "Previous");
+    browser.awaitText("#children tbody tr:first-child", "job-10025");
     find("/queue/job-1499", "Find");
     browser.awaitText("#children .pager", "10 children with this prefix");
   }

@@ -74,8 +74,10 @@ public final class LeaderHistory {
   /// The end of that era is then forgotten too, because each change of members has several.
   private void keep(Entry entry) {
     if (entry.has(ElectionEvent.Reason.NAMED)) {
-      var earlier = newestFirst.stream().filter(each -> each.group == entry.group).limit(2).toList();
-      var ends = earlier.stream().takeWhile(each -> each.has(ElectionEvent.Reason.ERA_ENDED)).toList();
+      var earlier =
+          newestFirst.stream().filter(each -> each.group == entry.group).limit(2).toList();
+      var ends =
+          earlier.stream().takeWhile(each -> each.has(ElectionEvent.Reason.ERA_ENDED)).toList();
       if (earlier.size() > ends.size() && entry.continues(earlier.get(ends.size()))) {
         ends.forEach(newestFirst::removeFirstOccurrence);
         return;

@@ -1,11 +1,10 @@
 package io.quorate.simulation.scenarios.groups;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.quorate.api.MemberRemoveRequest;
-import com.google.protobuf.Empty;
 
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Empty;
+import io.quorate.api.MemberRemoveRequest;
 import io.quorate.api.quorate.GroupActivity;
 import io.quorate.api.quorate.LeaderEvent;
 import io.quorate.api.quorate.MoveGroupLeaderRequest;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The calls that show lag and changes of leader, and that move a leader from any node.
 class OverviewTest extends GroupFixture {
