@@ -192,6 +192,7 @@ function visit(request) {
     await load(request);
     isAddressPending = false;
     player.seek(player.from);
+    if (narrow.matches) scrollTo(0, 0);
   });
 }
 

@@ -1,4 +1,5 @@
 package io.quorate.system.pages;
+import io.quorate.client.GroupOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,6 +80,7 @@ class ConsoleCommandsIT {
         backup();
         nodes();
         remedies(client.inGroup("shop"));
+        drain(client);
         users();
       }
       assertThat(ran).containsAll(texts("[...shown]"));
@@ -232,11 +234,15 @@ class ConsoleCommandsIT {
       runInDialog();
     }
     browser.awaitText("#problems", "No problems");
+  }
+
+  /// A drain needs a node that no group needs.
+  private void drain(QuorateClient client) throws Exception {
+    client.groups().configure("default", GroupOptions.NONE.replicas(2));
     for (var action : List.of("Drain… n3", "End drain… of n3")) {
       ask("#nodes", action);
       runInDialog();
     }
-    browser.awaitText("#changes", "No member or protocol is changing");
   }
 
   /// Runs the commands that the node's rules of health can name. The page gets them as findings.

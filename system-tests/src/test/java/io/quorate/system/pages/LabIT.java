@@ -77,7 +77,7 @@ class LabIT {
         const panel = document.querySelectorAll('.panel')[%s];
         const parts = ['.diagram'];
         if (panel.querySelector('.remark')) parts.push('.remark');
-        if (panel.querySelector('.client') && !isBeside && !panel.previousSibling) parts.push('.calls');
+        if (panel.querySelector('.client') && !isBeside) parts.push('.calls');
         const found = parts
             .map((part) => [part, panel.querySelector(part).getBoundingClientRect()])
             .filter(([, at]) => at.height === 0 || at.top < top || at.bottom > bottom)
