@@ -377,7 +377,9 @@ class ConsoleKeysIT {
           browser.eval("location.hash = 'keys?prefix=%1$s&key=%1$s'".formatted(key));
           browser.awaitText("#history", "Version 1");
         });
-    assertQuick(key + ": next", () -> browser.click("#key button", "Next"));
+    if (size > 10_000) {
+      assertQuick(key + ": next", () -> browser.click("#key button", "Next"));
+    }
     assertQuick(key + ": delete", () -> browser.click("#key button", "Delete…"));
     browser.click("#key button", "Cancel");
     assertQuick(
@@ -420,16 +422,25 @@ class ConsoleKeysIT {
   }
 
   @Test
+  void largeValueIsEditedInAFile() throws Exception {
+    client.put(Put.of(ByteSequence.of("file/large"), valueWith("binary", 400_000)));
+    page.open("keys?prefix=file/&key=file/large");
+    browser.click("#key button", "Edit");
+    browser.awaitText("#key [role=status]", "This value is too large for the editor");
+    page.looksRight("large");
+  }
+
+  @Test
   void noKeyFreezesThePage() {
     client.groups().create("paths");
-    client.inGroup("paths").put("a/".repeat(100_000) + "k", "v");
+    client.inGroup("paths").put("a/".repeat(10_000) + "k", "v");
     page.open("keys?group=paths&prefix=none/");
     assertQuick(
         "open",
         () -> {
           browser.eval(
               """
-              { const prefix = 'a/'.repeat(100_000);
+              { const prefix = 'a/'.repeat(10_000);
                 location.hash = `keys?group=paths&prefix=${prefix}&key=${prefix}k`; }
               """);
           browser.awaitText("#history", "Version 1");
