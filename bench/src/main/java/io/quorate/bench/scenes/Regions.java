@@ -244,20 +244,32 @@ public final class Regions {
     }
     for (int region = 0; region < inRegions.size(); region++) {
       try (var client = QuorateClient.connect(inRegions.get(region))) {
-        time(
-            setting.row("transaction that writes two groups", region),
-            () ->
-                client.atomically(transaction -> {
-                  setting.pair.forEach(group -> transaction.in(group).put(KEY, "both"));
-                  return true;
-                }),
-            // waits until the groups have released the transaction's locks on the keys
-            () -> Thread.sleep(FAR.multipliedBy(3)));
+        commits(setting.row("transaction that writes two groups", region), client, setting);
+        commits(
+            setting.row("transaction that writes two groups, early answer", region),
+            client.committingEarly(),
+            setting);
       }
     }
     if (system == Product.QUORATE && setting.equals(Setting.PLAIN)) {
       bank(inRegions, setting);
     }
+  }
+
+  private void commits(String row, QuorateClient client, Setting setting) throws Exception {
+    time(
+        row,
+        () ->
+            client.atomically(transaction -> {
+              setting.pair.forEach(group -> transaction.in(group).put(KEY, "both"));
+              return true;
+            }),
+        this::awaitUnlocked);
+  }
+
+  /// Waits until the groups have released the last transaction's locks, and all nodes know it.
+  private void awaitUnlocked() throws InterruptedException {
+    Thread.sleep(FAR.multipliedBy(4));
   }
 
   private void bank(List<String> inRegions, Setting setting) throws Exception {
@@ -273,6 +285,11 @@ public final class Regions {
           bank.measure(table, BANK, system, MIXED.multipliedBy(2));
         }
         time(setting.row("bank: payment with seven reads", region), bank::pay, () -> {});
+        var early = new BankLoad(client.committingEarly(), setting.pair);
+        time(
+            setting.row("bank: payment with seven reads, early answer", region),
+            early::pay,
+            this::awaitUnlocked);
       }
     }
   }

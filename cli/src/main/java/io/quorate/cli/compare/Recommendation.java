@@ -14,7 +14,14 @@ import java.util.function.ToDoubleFunction;
 /// best one.
 ///
 /// @param choices the configurations, with the best first
-public record Recommendation(Demand demand, List<Choice> choices) {
+/// @param commits the times of transactions with the best configuration; empty until they are
+///   measured
+public record Recommendation(Demand demand, List<Choice> choices, List<Commits> commits) {
+  /// The milliseconds in which the clients in a region commit a transaction that writes two groups.
+  ///
+  /// @param early with the early answer
+  public record Commits(String region, double usual, double early) {}
+
   static final String RULE =
       "A choice must survive the loss of as many regions as possible. Then the shortest mean call"
           + " wins. Within 5 % and a millisecond of it, the simpler read option wins, then fewer"
@@ -34,7 +41,11 @@ public record Recommendation(Demand demand, List<Choice> choices) {
       ranked.add(least(simplest, each -> each.processEnds().isLike(shortest) ? 0 : 1).getFirst());
       left.remove(ranked.getLast());
     }
-    return new Recommendation(demand, ranked);
+    return new Recommendation(demand, ranked, List.of());
+  }
+
+  Recommendation withCommits(List<Commits> measured) {
+    return new Recommendation(demand, choices, measured);
   }
 
   // The read options are declared with the simplest first, so their ordinal is their rank.
@@ -89,6 +100,11 @@ public record Recommendation(Demand demand, List<Choice> choices) {
                 millis(call(demand, best)),
                 millis(Choice.mean(best.times(), Times::read)),
                 millis(Choice.mean(best.times(), Times::write))));
+    if (!commits.isEmpty()) {
+      notes.add(
+          "A transaction that writes two such groups takes %s. With the early answer, it takes %s."
+              .formatted(inRegions(Commits::usual), inRegions(Commits::early)));
+    }
     notes.add(
         switch (best.reads()) {
           case LOCAL -> "Reads are linearizable if all clocks run within 1 % of true time.";
@@ -116,6 +132,14 @@ public record Recommendation(Demand demand, List<Choice> choices) {
               .formatted(timeout));
     }
     return notes;
+  }
+
+  private String inRegions(ToDoubleFunction<Commits> time) {
+    return ResultFormatter.list(
+        commits.stream()
+            .sorted(Comparator.comparing(Commits::region))
+            .map(each -> millis(time.applyAsDouble(each)) + " from " + each.region())
+            .toList());
   }
 
   /// Describes what would change with the next best configuration, and then with each other read

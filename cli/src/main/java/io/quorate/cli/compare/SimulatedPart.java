@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.consensus.Protocol;
 import io.quorate.node.settings.Protocols;
 import io.quorate.services.rpc.Consistency.Level;
+import io.quorate.simulation.experiment.CommitCost;
 import io.quorate.simulation.experiment.Cost;
 import io.quorate.simulation.experiment.Partition;
 import io.quorate.simulation.experiment.Partitions;
@@ -312,7 +313,18 @@ public final class SimulatedPart {
                 samples(processEnds.of(one), nanos -> nanos / MILLISECOND),
                 samples(hostIsCutOff.of(one), nanos -> nanos / MILLISECOND)));
       }
-      return Recommendation.of(wanted, choices);
+      var ranked = Recommendation.of(wanted, choices);
+      var best = List.copyOf(layouts.keySet()).get(choices.indexOf(ranked.best()));
+      return ranked.withCommits(commits(best));
+    }
+
+    private List<Recommendation.Commits> commits(Case one) {
+      var cost = new CommitCost(seeds[0], one.agreeing(), layout(one).distances(), one.reads);
+      return layout(one)
+          .times(node -> cost.measure(node, true), node -> cost.measure(node, false))
+          .stream()
+          .map(each -> new Recommendation.Commits(each.region(), each.write(), each.read()))
+          .toList();
     }
   }
 

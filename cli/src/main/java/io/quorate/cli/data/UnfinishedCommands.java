@@ -123,7 +123,7 @@ final class UnfinishedCommands {
       name = "resolve",
       description = {
         "Ends a prepared transaction now, and releases its locks.",
-        "It is aborted unless its coordinator has decided to commit it."
+        "It is aborted unless all its groups have voted for it."
       },
       exitCodeList = {"0:ended", "1:failed, or the transaction is finished", "2:wrong usage"})
   static final class Resolve extends ClusterCommand {

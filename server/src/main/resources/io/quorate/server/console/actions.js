@@ -269,7 +269,7 @@ export function breakLock(group, lock) {
 export function resolveTransaction(id) {
   confirm({
     title: `Resolve the transaction ${id}`,
-    effect: 'It is aborted, unless its coordinator has decided to commit it. Its keys are unlocked.',
+    effect: 'It is aborted, unless all its groups have voted for it. Its keys are unlocked.',
     verb: 'Resolve',
     command: () => commandAt(['txn', 'resolve', id]),
     run: async () => {

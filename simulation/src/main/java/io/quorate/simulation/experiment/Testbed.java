@@ -122,7 +122,12 @@ public final class Testbed extends NumberedCluster {
   ///
   /// @param delayMillis the delay of local reads, or 0
   public void useGroup(ReadOption reads, int delayMillis) {
-    var name = "app";
+    createGroup("app", reads, delayMillis);
+    client = caller.in("app");
+  }
+
+  /// Creates a group that has the given read option and is led by node 0.
+  void createGroup(String name, ReadOption reads, int delayMillis) {
     await(
         "Create",
         CreateGroupRequest.newBuilder().setName(name).setLocalReadsMillis(delayMillis).build());
@@ -144,7 +149,6 @@ public final class Testbed extends NumberedCluster {
             .setNodeId(world.host(0).nodeId())
             .build());
     run(2 * ELECTION_TIMEOUT);
-    client = caller.in(name);
   }
 
   private void await(String method, MessageLite request) {

@@ -10,6 +10,7 @@ import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.commit.Attempt;
 import io.quorate.store.etcd.commit.VoteCommands;
 import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.lease.LeaseCommands;
@@ -19,12 +20,9 @@ import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.session.SessionCommands;
 import io.quorate.store.state.apply.CommandTable;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /// Describes the content of the log entries of a run in a few words.
 final class EntryFormatter {
@@ -34,9 +32,6 @@ final class EntryFormatter {
   ///
   /// @param isInternal whether the cluster wrote the entry for itself
   record Label(String text, boolean isInternal) {}
-
-  /// The session and number of each transaction across groups that has been prepared.
-  private final Set<List<Long>> prepared = new LinkedHashSet<>();
 
   private final BooleanSupplier isPreparing;
 
@@ -48,20 +43,18 @@ final class EntryFormatter {
   }
 
   /// Returns the label of a log entry with this payload.
-  ///
-  /// @param isEarlier tests whether an earlier entry of the same log has a given text
-  Label of(Payload payload, Predicate<String> isEarlier) {
+  Label of(Payload payload) {
     return switch (payload) {
       case Payload.NoOp() -> new Label("no-op", true);
       case Payload.StopSign(var next) ->
           new Label("stop-sign → " + Vocabulary.of(next.protocol()).title(), false);
-      case Payload.Batch batch -> ofBatch(batch.commands(), isEarlier);
+      case Payload.Batch batch -> ofBatch(batch.commands());
     };
   }
 
   /// Returns the label of a batch. If the batch contains commands of clients, the label names only
   /// those, and leaves out internal commands.
-  private Label ofBatch(Bytes batch, Predicate<String> isEarlier) {
+  private Label ofBatch(Bytes batch) {
     var commands = new ArrayList<Command>();
     try {
       for (var encoded : Commands.split(batch)) {
@@ -71,9 +64,7 @@ final class EntryFormatter {
       return new Label("malformed command", false);
     }
     var ofClients = commands.stream().filter(command -> !isInternal(command.type())).toList();
-    var texts =
-        (ofClients.isEmpty() ? commands : ofClients)
-            .stream().map(command -> of(command, isEarlier)).toList();
+    var texts = (ofClients.isEmpty() ? commands : ofClients).stream().map(this::of).toList();
     var first = texts.isEmpty() ? "empty batch" : texts.getFirst();
     return new Label(
         texts.size() > 1 ? "%s +%s".formatted(first, texts.size() - 1) : first,
@@ -89,16 +80,17 @@ final class EntryFormatter {
               DirectoryCommands.CHANGE_PLAN)
           .contains(type);
     }
-    return type != LeaseCommands.EXPIRE && type != VoteCommands.END;
+    return !List.of(LeaseCommands.EXPIRE, VoteCommands.POLL, VoteCommands.END).contains(type);
   }
 
-  private String of(Command command, Predicate<String> isEarlier) {
+  private String of(Command command) {
     return switch (command.decodedRequest()) {
       case KeyCommands.KeyWrite(Request.Put put) -> pair(put.key(), put.value());
       case KeyCommands.KeyWrite(Request.Txn txn) -> of(txn);
       case Request.LeaseGrant grant -> "lease %s s".formatted(grant.ttlSeconds());
       case LeaseExpiry _ -> "lease expires";
       case VoteCommands.Vote vote -> "vote T" + vote.ballot().attempt().id().number();
+      case Attempt polled -> "poll T" + polled.id().number();
       case VoteCommands.End end ->
           (end.commits() ? "commit T" : "abort T") + end.attempt().id().number();
       case null, default -> of(command.type());

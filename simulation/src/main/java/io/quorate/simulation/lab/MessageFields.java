@@ -194,6 +194,6 @@ final class MessageFields {
   }
 
   private String text(Entry entry) {
-    return "“%s”".formatted(sender.label(entry.payload(), entry.index()).text());
+    return "“%s”".formatted(sender.label(entry.payload()).text());
   }
 }

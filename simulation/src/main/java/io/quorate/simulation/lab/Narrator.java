@@ -208,7 +208,7 @@ final class Narrator {
         }
       }
       case Input.Propose(var payload) ->
-          cause("takes the command “%s”".formatted(replica.label(payload, Long.MAX_VALUE).text()));
+          cause("takes the command “%s”".formatted(replica.label(payload).text()));
       case Input.ReadBarrier _ -> {
         if (facts.demand == Clients.Demand.ANY) {
           cause("takes a linearizable read");

@@ -124,12 +124,8 @@ final class ReplicaView {
     return List.copyOf(log.tailMap(status.last() - SHOWN, false).values());
   }
 
-  /// Returns the text that describes a payload at a position of this replica's log.
-  EntryFormatter.Label label(Payload payload, long index) {
-    return entryWords.of(
-        payload,
-        text ->
-            log.headMap(index).values().stream().anyMatch(held -> held.label.text().equals(text)));
+  EntryFormatter.Label label(Payload payload) {
+    return entryWords.of(payload);
   }
 
   private List<String> commandsOf(Entry entry) {
@@ -139,7 +135,7 @@ final class ReplicaView {
     var texts =
         Commands.of(batch).stream()
             .map(command -> new Payload.Batch(batch.id(), Commands.join(List.of(command))))
-            .map(alone -> label(alone, entry.index()))
+            .map(this::label)
             .filter(label -> !label.isInternal())
             .map(EntryFormatter.Label::text)
             .toList();
@@ -261,11 +257,7 @@ final class ReplicaView {
       if (entry.index() > decided) {
         log.put(
             entry.index(),
-            new Held(
-                entry,
-                termOf(entry, record),
-                label(entry.payload(), entry.index()),
-                commandsOf(entry)));
+            new Held(entry, termOf(entry, record), label(entry.payload()), commandsOf(entry)));
       }
     }
   }

@@ -24,7 +24,7 @@ public enum Scene {
   READS("Four read levels", 3, 9_000),
   FENCE("A paused lock holder", 3, 3_500),
   NO_FENCE("A lock without a fence", 3, 2_750),
-  COMMIT("A transaction across groups", 3, 500),
+  COMMIT("A transaction across groups", 3, 800),
   TRANSACTION("A crash in a transaction", 3, 14_000),
   COMPARE("Three protocols, one task", 3, 1_000),
   PARTIAL("Which protocol to take", 5, 12_000),

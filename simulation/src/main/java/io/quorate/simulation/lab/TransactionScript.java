@@ -3,6 +3,7 @@ package io.quorate.simulation.lab;
 import static io.quorate.simulation.lab.Names.N1;
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.RequestOp;
@@ -12,6 +13,7 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
+import io.quorate.api.quorate.SeenRange;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
@@ -21,14 +23,15 @@ import io.quorate.simulation.lab.Recording.Field;
 import io.quorate.simulation.lab.Recording.Tone;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The lab's scenes about transactions across the groups `default` and `stock`. The group `default`
-/// is the coordinator, and its leader runs the two-phase commit.
+/// The lab's scenes about transactions across the groups `default` and `stock`. The leader of
+/// `default` drives their commit by votes.
 final class TransactionScript {
   private static final String STOCK = "stock";
   private static final int STOCK_NUMBER = Node.DEFAULT_GROUP + 1;
-  private static final int COORDINATOR = Node.DEFAULT_GROUP;
+  private static final int DEFAULT = Node.DEFAULT_GROUP;
   private static final int TTL = 600;
   private static final String MISSING = "not found";
   private static final String WRITTEN = "“1”";
@@ -40,7 +43,7 @@ final class TransactionScript {
   /// The number of the latest transaction; 0 before the first.
   private int number;
 
-  /// The node that runs the two-phase commit of the latest transaction.
+  /// The node that drives the commit of the latest transaction.
   private int driver;
 
   TransactionScript(Stage stage) {
@@ -48,88 +51,91 @@ final class TransactionScript {
     stage.showBoard("phases", () -> "Transaction T" + Math.max(1, number), this::board);
   }
 
-  /// Begins the scene's script, which prepares the groups and sends the first transaction.
+  /// Begins the scene's script, which prepares the groups.
   private Script begin() {
-    return stage
-        .script
-        .at(-2_500)
-        .then(this::prepare)
-        .until(() -> session != null)
-        .at(50)
-        .then(() -> commit("a"));
+    return stage.script.at(-2_500).then(this::prepare).until(() -> session != null).at(50);
   }
 
   void withoutCrash() {
     begin()
-        .until(() -> isDecided(STOCK_NUMBER, "prepare T1"))
+        .then(() -> commit("a", false))
+        .until(() -> isDecidedInBoth("vote T1"))
         .settle()
         .note(() ->
-            "A sends the transaction T1 to %s, which runs a two-phase commit. First the group “stock” prepares: it locks the key a, and promises to write it if told to."
+            "A sends the transaction T1 to %s, which asks both groups at once for their votes. Each votes yes: it locks the key a, and stores the write in its log."
                 .formatted(Names.of(driver)))
-        .until(() -> isDecided(COORDINATOR, "decide T1"))
+        .until(() -> isDecidedInBoth("commit T1") && stage.clients.isServed("A"))
         .settle()
         .note(
-            "The group “default” is the coordinator. It logs the decision to commit, and writes its"
-                + " own part with the same entry. The decision travels to the leader of “stock”.")
-        .until(() -> isDecided(STOCK_NUMBER, "commit T1"))
-        .settle()
-        .note("The group “stock” follows the decision. It writes a=1, and frees the key.")
-        .until(() -> stage.clients.isServed("A"))
-        .after(20)
+            "The two votes are the decision. In a second round, both groups write a=1, and free the"
+                + " key. Then A gets its answer.")
+        .at(400)
+        .then(() -> commit("b", true))
+        .until(() -> isDecidedInBoth("vote T2") && stage.clients.isServed("A"))
+        .note(
+            "For T2, A accepts an early answer, and gets it after the first round. T2 is durable"
+                + " already. A read of b would wait at the lock until the write is there.")
+        .until(() -> isDecidedInBoth("commit T2"))
+        .after(40)
         .lesson(
-            "A transaction has two phases: the other groups prepare, and then the coordinator"
-                + " decides. Each step is an entry in a replicated log. Both groups now say a=1.");
+            "All groups vote at once, and the votes are the decision. So a transaction takes two"
+                + " rounds, or one with the early answer. Both groups now say a=1 and b=1.");
   }
 
-  /// Writes the scene in which the coordinator's leader dies twice: before the decision of the
-  /// transaction T1, and after the decision of T2.
+  /// Writes the scene in which the driver dies twice before it has heard the votes: on T1, where
+  /// one group says no, and on T2, where both say yes.
   void withCrashes() {
     var clients = stage.clients;
     begin()
-        .until(() -> isOnQuorum(STOCK_NUMBER, "prepare T1"))
+        .then(this::commitAfterOutdatedRead)
+        .until(() -> isOnQuorum(DEFAULT, "vote T1") && isOnQuorum(STOCK_NUMBER, "vote T1"))
         .then(this::killDriver)
-        .until(() -> isDecided(STOCK_NUMBER, "prepare T1"))
+        .until(() -> isDecidedInBoth("vote T1"))
         .note(() ->
-            "A sends T1 to %s. The group “stock” prepares, and locks the key a. Then %s dies."
-                .formatted(Names.of(driver), Names.of(driver)))
+            "A sends T1 to %s, which dies before it hears the votes. The group “default” has voted yes, and locked the key a. But “stock” has voted no, because a key that T1 has read is gone."
+                .formatted(Names.of(driver)))
         .at(600)
         .then(() -> read("a"))
         .at(900)
-        .until(() -> clients.answerTo("B").equals(MISSING) && clients.answerTo("C").isEmpty())
+        .until(() -> clients.answerTo("C").equals(MISSING) && clients.answerTo("B").isEmpty())
         .note(
-            "The group “stock” cannot know whether T1 was decided, so it may neither"
-                + " commit nor abort by itself. Its key stays locked, and C’s read waits.")
-        .until(() -> isDecided(COORDINATOR, "abort T1"))
+            "The group “default” does not know the other vote, so it may neither commit nor abort"
+                + " by itself. Its key stays locked, and B’s read waits.")
+        .until(() -> isDecided(STOCK_NUMBER, "poll T1"))
         .note(
-            "After a while, “stock” asks the coordinator, “default”. That group"
-                + " has a new leader, and its log has no decision for T1. So it"
-                + " records one: abort.")
-        .until(() -> clients.answerTo("C").equals(MISSING))
+            "After two seconds, the new leader of “default” polls the groups. A group votes only"
+                + " once, so “stock” repeats its no. If it had not voted yet, the poll would have"
+                + " made that a no too.")
+        .until(() -> clients.answerTo("B").equals(MISSING))
         .note(
-            "Now “stock” aborts T1 too, and frees the key. Both readers find nothing: T1"
-                + " has changed neither group.")
+            "Now “default” aborts T1, and frees the key. Both readers find nothing: T1 has changed"
+                + " neither group.")
         .at(6_500)
         .then(() -> stage.perform(new Action.Heal()))
         .at(8_400)
-        .then(() -> commit("b"))
-        .until(() -> isOnQuorum(COORDINATOR, "decide T2"))
+        .then(() -> commit("b", false))
+        .until(() -> isOnQuorum(DEFAULT, "vote T2") && isOnQuorum(STOCK_NUMBER, "vote T2"))
         .then(this::killDriver)
-        .until(() -> isDecided(COORDINATOR, "decide T2") && !isDecided(STOCK_NUMBER, "commit T2"))
+        .until(() -> isDecidedInBoth("vote T2"))
         .note(() ->
-            "The node is back, and A sends its second transaction. T2 gets further: “stock” has prepared, and the coordinator has logged the decision to commit, “decide T2”. %s dies before it can tell “stock” or A."
+            "The node is back, and A sends its second transaction. Both groups vote yes on T2. %s dies before it can tell them or A."
                 .formatted(Names.of(driver)))
-        .at(8_800)
+        .at(9_000)
         .then(() -> read("b"))
-        .until(() -> isDecided(STOCK_NUMBER, "commit T2"))
+        .until(() -> isDecidedInBoth("commit T2"))
         .note(
-            "The decision has survived, because it is in a replicated log. The group"
-                + " “stock” gets it from the coordinator’s new leader, and commits.")
+            "The votes have survived, because they are in replicated logs. A poll finds a yes in"
+                + " each group, so both commit.")
         .until(() -> clients.answerTo("B").equals(WRITTEN) && clients.answerTo("C").equals(WRITTEN))
         .after(20)
         .lesson(
-            "One entry in the coordinator’s log decides for both groups. A crash before"
-                + " that entry aborted T1. A crash after it only delayed the commit of T2."
-                + " Neither transaction was left half done.");
+            "The votes in the logs are the decision, and any node can count them. One no aborted"
+                + " T1. The crash only delayed the commit of T2. Neither transaction was left half"
+                + " done.");
+  }
+
+  private boolean isDecidedInBoth(String entry) {
+    return isDecided(DEFAULT, entry) && isDecided(STOCK_NUMBER, entry);
   }
 
   /// Whether a majority of the nodes hold an entry with this text.
@@ -152,24 +158,30 @@ final class TransactionScript {
   }
 
   private List<Field> board() {
-    var name = " T" + number;
-    return List.of(
-        isDecided(STOCK_NUMBER, "prepare" + name)
-            ? new Field("1. stock prepares", "prepared", Tone.GOOD)
-            : new Field("1. stock prepares", "not yet", Tone.IDLE),
-        outcome("2. default decides", COORDINATOR, "decide" + name, "commit", "abort"),
-        outcome("3. stock follows", STOCK_NUMBER, "commit" + name, "committed", "aborted"));
+    return List.of(stateOf(GroupEntry.DEFAULT, DEFAULT), stateOf(STOCK, STOCK_NUMBER));
   }
 
-  private Field outcome(String label, int group, String entry, String success, String failure) {
-    if (isDecided(group, entry)) {
-      return new Field(label, success, Tone.GOOD);
+  private Field stateOf(String name, int group) {
+    var label = "group " + name;
+    if (isDecided(group, "commit T" + number)) {
+      return new Field(label, "committed", Tone.GOOD);
     } else if (isDecided(group, "abort T" + number)) {
-      return new Field(label, failure, Tone.BAD);
+      return new Field(label, "aborted", Tone.BAD);
     }
-    return group == STOCK_NUMBER && isDecided(group, "prepare T" + number)
-        ? new Field(label, "waits, key locked", Tone.PENDING)
-        : new Field(label, "not yet", Tone.IDLE);
+    var voters =
+        stage
+            .nodes()
+            .filter(node ->
+                number > 0 && stage.recorder.replica(node, group).hasDecided("vote T" + number))
+            .map(node -> stage.cluster.stores(node).get(group))
+            .filter(Objects::nonNull)
+            .toList();
+    if (voters.isEmpty()) {
+      return new Field(label, "no vote yet", Tone.IDLE);
+    }
+    return voters.stream().allMatch(store -> store.transactions().holding().isEmpty())
+        ? new Field(label, "votes no", Tone.BAD)
+        : new Field(label, "votes yes, key locked", Tone.PENDING);
   }
 
   /// Creates the second group, and the session that a transaction needs.
@@ -204,8 +216,19 @@ final class TransactionScript {
     stage.clients.send("A", N1, open, opened -> session = SessionId.parse(opened.getSession()));
   }
 
-  /// Commits a write of the key in both groups, through the coordinator's leader.
-  private void commit(String key) {
+  private void commit(String key, boolean isEarly) {
+    commit(key, isEarly, GroupPart.newBuilder());
+  }
+
+  /// Commits a transaction that claims to have read a key that “stock” does not have.
+  private void commitAfterOutdatedRead() {
+    var read =
+        SeenRange.newBuilder().setKey(ByteString.copyFromUtf8("gone")).setCount(1).setRevision(1);
+    commit("a", false, GroupPart.newBuilder().addReads(read));
+  }
+
+  /// Commits a write of the key in both groups, through the leader of `default`.
+  private void commit(String key, boolean isEarly, GroupPart.Builder inStock) {
     number++;
     driver = stage.leaderOrFirst();
     var write = RequestOp.newBuilder().setRequestPut(Clients.putOf(key, "1"));
@@ -219,7 +242,8 @@ final class TransactionScript {
                 false, null, new SessionId.Sequence(requireNonNull(session), number, 0), null),
             CommitRequest.newBuilder()
                 .addParts(GroupPart.newBuilder().setGroup(GroupEntry.DEFAULT).addWrites(write))
-                .addParts(GroupPart.newBuilder().setGroup(STOCK).addWrites(write))
+                .addParts(inStock.setGroup(STOCK).addWrites(write))
+                .setEarly(isEarly)
                 .build(),
             CommitResponse.parser(),
             response -> response.getCommitted() ? "committed" : "aborted"));

@@ -43,6 +43,16 @@ class RegionCostTest {
   }
 
   @Test
+  void commitOfTwoGroupsTakesTwoRoundTripsOrOne() {
+    var cost = new CommitCost(1, Raft.PROTOCOL, VOTERS, ReadOption.NONE);
+    double[] toMajority = {30, 30, 80};
+    for (int node = 0; node < 3; node++) {
+      assertThat(cost.measure(node, false) / 1e6).isCloseTo(2 * toMajority[node], within(4.0));
+      assertThat(cost.measure(node, true) / 1e6).isCloseTo(toMajority[node], within(2.0));
+    }
+  }
+
+  @Test
   void leaseSparesTheLeaderItsRoundTrip() {
     assertGets(RegionCost.ofGroup(1, Raft.PROTOCOL, VOTERS, ReadOption.LEASE), 0, 30, 80);
   }

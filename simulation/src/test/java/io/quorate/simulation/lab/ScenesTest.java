@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(strings = {"raft", "paxos", "zab"})
 class ScenesTest {
+  private static final String YES = "votes yes, key locked";
   private static final int STOCK = Node.DEFAULT_GROUP + 1;
 
   @Parameter String protocol = "";
@@ -189,18 +190,17 @@ class ScenesTest {
   }
 
   @Test
-  void transactionPreparesDecidesAndCommits() {
+  void transactionIsAnsweredAfterItsCommitOrAfterItsVotes() {
     var run = run(Scene.COMMIT);
-    assertThat(run.at("it locks the key").board())
-        .containsExactly("prepared", "not yet", "waits, key locked");
-    assertThat(run.at("logs the decision").board())
-        .containsExactly("prepared", "commit", "waits, key locked");
-    assertThat(run.at("follows the decision").board())
-        .containsExactly("prepared", "commit", "committed");
+    assertThat(run.at("it locks the key").board()).containsExactly(YES, YES);
+    assertThat(run.at("it locks the key").answers()).containsExactly("waits");
+    assertThat(run.at("In a second round").board()).containsExactly("committed", "committed");
+    assertThat(run.at("accepts an early answer").board()).containsExactly(YES, YES);
+    assertThat(run.at("accepts an early answer").answers())
+        .containsExactly("committed", "committed");
     var end = run.at("Both groups now");
-    assertThat(end.answers()).containsExactly("committed");
     assertThat(run.recording().data())
-        .filteredOn(data -> data.at() <= end.time() && data.pairs().contains("a=1"))
+        .filteredOn(data -> data.at() <= end.time() && data.pairs().contains("b=1"))
         .hasSize(6);
   }
 
@@ -208,19 +208,18 @@ class ScenesTest {
   void transactionTakesEffectInBothGroupsOrInNone() {
     var run = run(Scene.TRANSACTION);
     assertThat(run.at("A sends T1").isUp(N1)).isFalse();
-    assertThat(run.at("stays locked").board())
-        .containsExactly("prepared", "not yet", "waits, key locked");
-    assertThat(run.at("stays locked").answers()).containsExactly("fails", "not found", "waits");
-    assertThat(run.at("aborts T1 too").board()).containsExactly("prepared", "abort", "aborted");
-    var decided = run.at("T2 gets further");
-    assertThat(decided.board()).containsExactly("prepared", "commit", "waits, key locked");
-    assertThat(decided.story()).doesNotContain("commit T2");
-    assertThat(run.board()).containsExactly("prepared", "commit", "committed");
+    assertThat(run.at("stays locked").board()).containsExactly(YES, "votes no");
+    assertThat(run.at("stays locked").answers()).containsExactly("fails", "waits", "not found");
+    assertThat(run.at("aborts T1").board()).startsWith("aborted");
+    var voted = run.at("Both groups vote yes");
+    assertThat(voted.board()).containsExactly(YES, YES);
+    assertThat(voted.story()).doesNotContain("commit T2");
+    assertThat(run.board()).containsExactly("committed", "committed");
     int survivor = run.leaders().getFirst();
-    assertThat(run.log(survivor)).startsWith("abort T1", "decide T2").doesNotContain("abort T2");
-    // The group may log the decision twice, if it asks for it while the coordinator repeats it.
-    assertThat(run.log(survivor, STOCK).stream().distinct())
-        .containsExactly("prepare T1", "abort T1", "prepare T2", "commit T2");
+    // Both groups may poll, and end the transaction.
+    assertThat(run.log(survivor, STOCK))
+        .containsSubsequence("vote T1", "poll T1", "abort T1", "vote T2", "commit T2")
+        .doesNotContain("commit T1", "abort T2");
     assertThat(run.answers())
         .containsExactly("fails", "not found", "not found", "fails", "“1”", "“1”");
   }

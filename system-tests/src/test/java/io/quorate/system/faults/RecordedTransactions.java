@@ -9,6 +9,7 @@ import com.google.gson.Gson;
 import io.quorate.client.Event;
 import io.quorate.client.Feed;
 import io.quorate.client.FeedListener;
+import io.quorate.client.GroupOptions;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Query;
@@ -16,6 +17,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.ReadVersion;
 import io.quorate.client.SoftwareTransaction;
+import io.quorate.node.settings.Protocols;
 import io.quorate.system.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,19 +96,20 @@ final class RecordedTransactions implements AutoCloseable {
   private volatile boolean isStopping;
   private volatile boolean isReadOnly;
 
-  /// Starts writers that call any node, a reader at each node, and a feed. Two further writers
-  /// cross: each reads the key that the other one writes. Random transactions meet in that way too
-  /// rarely to show a write skew in each run.
+  /// Starts writers that call any node, of which every second one accepts early answers, a reader
+  /// at each node, and a feed. Two further writers cross: each reads the key that the other one
+  /// writes. Random transactions meet in that way too rarely to show a write skew in each run.
   RecordedTransactions(Cluster cluster, Random random) {
     try (var client = cluster.connect()) {
       empty = client.within(PATIENCE).readVersion(GROUPS);
     }
     for (int i = 0; i < WRITERS; i++) {
-      var writer = add(cluster.connect(), random);
+      var client = cluster.connect();
+      var writer = add(i % 2 == 0 ? client.committingEarly() : client, random);
       repeat(writer::runAny);
     }
-    // The slow writer has its read checked in b, and then waits for c before the coordinator a
-    // decides. Only its shared lock keeps the fast writer from committing in that time.
+    // The slow writer has its read checked in b, and then waits for the vote of c. Only its shared
+    // lock keeps the fast writer from committing in that time.
     var slow = add(cluster.connect(), random);
     repeat(() -> slow.cross("b", List.of("a", "c")));
     var fast = add(cluster.connect(), random);
@@ -116,6 +119,20 @@ final class RecordedTransactions implements AutoCloseable {
       repeat(() -> reader.record(reader::read));
     }
     add(cluster.connect(), random).follow();
+  }
+
+  /// Creates the groups, each with another protocol.
+  ///
+  /// @param delays the delay of each group's local reads in milliseconds, or 0
+  static void createGroups(Cluster cluster, List<Integer> delays, Random random) {
+    var protocols = new ArrayList<>(Protocols.names());
+    Collections.shuffle(protocols, random);
+    try (var client = cluster.connect()) {
+      for (int i = 0; i < delays.size(); i++) {
+        var options = GroupOptions.NONE.localReads(Duration.ofMillis(delays.get(i)));
+        client.groups().create(GROUPS.get(i), protocols.get(i), options);
+      }
+    }
   }
 
   private Caller add(QuorateClient client, Random random) {

@@ -2,11 +2,11 @@ package io.quorate.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.GroupOptions;
-import io.quorate.node.settings.Protocols;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.PrivateNetwork;
 import io.quorate.system.Suite;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -51,6 +52,25 @@ class TransactionJudgeIT {
     }
   }
 
+  @Test
+  void transactionsAreStrictlySerializableOverDistantLinksThatFail(@TempDir Path directory)
+      throws Exception {
+    var program = EtcdTools.judge();
+    var history = directory.resolve("transactions.json");
+    var ran =
+        PrivateNetwork.run(
+            Duration.ofMinutes(1 + 5L * ROUNDS),
+            DistantTransactionsRun.class,
+            String.valueOf(random.nextLong()),
+            String.valueOf(ROUNDS),
+            history.toString());
+    assertThat(ran.exit()).as(ran.err()).isZero();
+
+    var verdict = Judge.ofTransactions(program, history);
+    System.out.println(verdict.out());
+    assertThat(verdict.exit()).as("%s", verdict).isEqualTo(Judge.RIGHT);
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"NO_SHARED_LOCKS", "NO_CONFIRMATION"})
   void brokenBuildIsWrong(BrokenBuild build) throws Exception {
@@ -67,16 +87,12 @@ class TransactionJudgeIT {
   private Cluster.Ran judge(Cluster cluster, List<Integer> delays, int commits) throws Exception {
     var program = EtcdTools.judge();
     var localReads = new LocalReadCounts(cluster);
-    createGroups(cluster.startAll(), delays);
+    RecordedTransactions.createGroups(cluster.startAll(), delays, random);
     var history = cluster.data(1).resolveSibling("transactions.json");
     try (var transactions = new RecordedTransactions(cluster, random)) {
       transactions.awaitCommits(commits);
       for (var nodes : kills()) {
-        nodes.forEach(cluster::kill);
-        for (int node : nodes) {
-          cluster.start(node);
-        }
-        nodes.forEach(cluster::awaitReady);
+        DistantTransactionsRun.restart(cluster, nodes);
         if (!delays.equals(NO_DELAYS)) {
           // The next writes then meet replicas that answer alone.
           transactions.withoutWrites(() -> localReads.awaitAtEachNode(10));
@@ -88,17 +104,6 @@ class TransactionJudgeIT {
     var verdict = Judge.ofTransactions(program, history);
     System.out.println(verdict.out());
     return verdict;
-  }
-
-  private void createGroups(Cluster cluster, List<Integer> delays) {
-    var protocols = new ArrayList<>(Protocols.names());
-    Collections.shuffle(protocols, random);
-    try (var client = cluster.connect()) {
-      for (int i = 0; i < delays.size(); i++) {
-        var options = GroupOptions.NONE.localReads(Duration.ofMillis(delays.get(i)));
-        client.groups().create(RecordedTransactions.GROUPS.get(i), protocols.get(i), options);
-      }
-    }
   }
 
   /// Each round kills each node alone, and all at once.

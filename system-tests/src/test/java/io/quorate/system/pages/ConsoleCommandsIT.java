@@ -1,11 +1,11 @@
 package io.quorate.system.pages;
-import io.quorate.client.GroupOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import io.quorate.client.ByteSequence;
+import io.quorate.client.GroupOptions;
 import io.quorate.client.Put;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Built;

@@ -6,14 +6,15 @@
 /// [TransactionResolver] ends the transactions that a driving node has left unfinished. Requests
 /// that meet a lock wait in [io.quorate.services.contention.LockWaits].
 ///
-/// The coordinator is the group whose name comes first in ASCII order. A commit has three steps:
+/// The coordinator is the group whose name comes first in ASCII order, and has the client's
+/// session. [Voting] commits in two rounds:
 ///
-/// 1. Each other group checks the transaction's reads, locks its keys and stores its writes.
-/// 2. The coordinator checks its reads, applies its writes and records the decision, in one entry.
-/// 3. The other groups apply the writes and release the locks. Then the client gets its answer.
+/// 1. Each group checks the transaction's reads, locks its keys, stores its writes, and votes yes.
+///    Once all have, the transaction is committed, and a client can get an early answer.
+/// 2. Each group applies the writes and releases the locks. Then other clients get their answer.
 ///
-/// A participant that hears nothing for a second or two asks the coordinator, which records an
-/// abort if it has no decision yet.
+/// A group that has held a yes for two seconds finds the outcome with a [Resolution].
+/// `docs/decisions/0028-the-votes-are-the-decision.md` lists the rules, and why each is needed.
 @NullMarked
 package io.quorate.services.commit;
 

@@ -3,11 +3,14 @@ package io.quorate.simulation.scenarios.transactions;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_A;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_B;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
+import static io.quorate.simulation.scenarios.fixtures.Scenario.MILLISECOND;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.LeaseRevokeRequest;
+import io.quorate.api.LeaseRevokeResponse;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
@@ -20,12 +23,17 @@ import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.api.quorate.ResolveTransactionResponse;
 import io.quorate.api.quorate.TransactionStatus;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.node.requests.CallFailure;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.scenarios.fixtures.TransactionScenario;
 import io.quorate.simulation.world.Site;
+import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
 import io.quorate.store.etcd.commit.Transactions;
+import io.quorate.store.etcd.commit.VoteCommands.End;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +109,13 @@ class PlacedTransactionTest {
   }
 
   private void vote() {
+    vote(0);
+  }
+
+  /// @param answerNanos how long the participant's vote travels to the driver
+  private void vote(long answerNanos) {
     voteOnlyInCoordinator();
+    scenario.world.network().slow(participant.host.id(), coordinator.host.id(), answerNanos);
     scenario.until(
         "it is prepared", () -> !transactionsAt(participant, GROUP_B).holding().isEmpty());
   }
@@ -159,6 +173,37 @@ class PlacedTransactionTest {
 
     mend.run();
     assertEnded(false);
+  }
+
+  @Test
+  void withdrawalThatComesAfterAResolversCommitAbortsNothing() {
+    vote(2_200 * MILLISECOND);
+    var held = (Prepared) transactionsAt(coordinator, GROUP_A).holding().iterator().next();
+    var other = transactionsAt(participant, GROUP_B).prepared(held.attempt());
+    var votes =
+        List.of(
+            new PreparedGroup(GROUP_A, held.position()),
+            new PreparedGroup(GROUP_B, other.position()));
+
+    scenario.propose(
+        coordinator, GROUP_A, End.commit(held.attempt(), votes).deciding().command().encode());
+
+    assertEnded(true);
+  }
+
+  /// A client would take the end of its session for a proof that its only call has had no effect.
+  @Test
+  void driverThatHasMissedAVoteDoesNotPassOnTheEndOfTheSession() {
+    voteOnlyInCoordinator();
+    scenario.cut(coordinator, participant);
+    var revoke = LeaseRevokeRequest.newBuilder().setID(1);
+    scenario.calls.await(
+        scenario.calls.call(
+            third, "a", "etcdserverpb.Lease/LeaseRevoke", revoke, LeaseRevokeResponse.parser()));
+
+    scenario.world.run(3 * SECOND);
+
+    assertThat(answers).containsExactly(RpcError.of(CallFailure.UNKNOWN).text());
   }
 
   private List<TransactionStatus> unfinished() {

@@ -151,6 +151,17 @@ class VotingTest extends TransactionScenario {
     assertBoth(value);
   }
 
+  @Test
+  void driverWhoseAttemptHasLostAnswersFromTheSession() {
+    leadFromAfar(0, 0);
+
+    var winner = commitBoth(0, 1, false);
+    var loser = commitBoth(1, 1, false);
+
+    assertThat(List.of(done(winner), done(loser))).allMatch(CommitResponse::getCommitted);
+    assertThat(loser.response().getRevisionsList()).containsExactly(2L, 2L);
+  }
+
   /// Each transaction reaches one of the two leaders first.
   @Test
   void oneOfTwoConflictingTransactionsCommits() {

@@ -1,25 +1,27 @@
-/// A group's part in transactions across groups: two-phase commit, in which each participant is a
-/// replicated group.
+/// A group's part in transactions across groups. [Votes] applies the commit by votes, and
+/// [Transactions] keeps the locks and the commits.
 ///
 /// | command | in | effect |
 /// | --- | --- | --- |
-/// | `TXN_PREPARE` | the participants | checks that nothing read has changed, locks keys, stores the writes |
-/// | `TXN_DECIDE` | the coordinator | checks its own reads, applies its own writes, records the decision |
-/// | `TXN_FINISH` | the participants | applies or drops the writes, and releases the locks |
-/// | `TXN_FORGET` | the coordinator | drops decisions that all participants have followed |
-/// | `TXN_RESERVE` | any | locks keys before they are read, for a transaction that has met conflicts |
-/// | `TXN_CLOSE` | a group that is deleted next | refuses all further transactions |
-/// | `TXN_SUSPEND`, `TXN_RESUME` | a group that a restore replaces | refuses transactions until the restore ends |
+/// | `TxnVote` | all groups | checks that nothing read has changed, locks keys and stores the writes, or records a no |
+/// | `TxnPoll` | all groups | repeats the vote, or records a no if there is none |
+/// | `TxnEnd` | all groups | applies or drops the writes, and releases the locks |
+/// | `TxnForget` | any | turns the commits that all groups have applied into a no |
+/// | `TxnForgetVotes` | any | drops each old no, and refuses the attempts that are as old |
+/// | `TxnDecide` | the only group | checks the reads and applies the writes, as a command of the session |
+/// | `TxnReserve`, `TxnFinish` | any | lock keys before they are read, and release them |
+/// | `TxnClose` | a group that is deleted next | refuses all further transactions |
+/// | `TxnSuspend`, `TxnResume` | a group that a restore replaces | refuses transactions until the restore ends |
 ///
 /// - A prepared transaction cannot fail to commit. So its keys and their leases are locked, and
 ///   neither quota nor alarms are checked again. [PartCheck] computes its sums, and lists the keys
 ///   of the ranges that it deletes, before it is stored.
-/// - `TXN_DECIDE` is a command of the client's session. The session keeps the first decision as
-///   long as the client needs it, and accepts no decision afterwards. `SETTLE` records "aborted"
-///   unless the transaction is decided.
-/// - A decision names the prepares that it is based on. Messages may be late or repeated, so a
-///   participant can hold another prepare of the same transaction. Such a prepare is dropped.
-/// - A participant forgets a transaction when it ends.
+/// - The client's session keeps the outcome as long as the client needs it. `SETTLE` records
+///   "aborted" unless the transaction has committed.
+///
+/// The journals and archives of earlier versions have a two-phase commit. `TxnPrepare` locks in the
+/// participants, `TxnDecide` names the positions of these prepares, and `TxnFinish` commits only a
+/// prepare at such a position. Neither protocol ends or adopts a prepare of the other.
 ///
 /// `io.quorate.services.commit` describes the protocol between groups.
 @NullMarked

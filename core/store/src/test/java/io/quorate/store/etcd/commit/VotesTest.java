@@ -1,5 +1,4 @@
 package io.quorate.store.etcd.commit;
-import io.quorate.base.FeatureLevel;
 
 import static io.quorate.store.StoreHarness.deleteOf;
 import static io.quorate.store.StoreHarness.putOf;
@@ -9,6 +8,7 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness;
@@ -125,10 +125,16 @@ class VotesTest {
     var old = new StoreHarness();
     long digest = old.store.digest();
 
-    for (var command : List.of(vote(one, MIDDLE, "k"), poll(one), End.commit(one, VOTES).command())) {
+    for (var command :
+        List.of(vote(one, MIDDLE, "k"), poll(one), End.commit(one, VOTES).command())) {
       assertThat(apply(old, command)).isEqualTo(new Outcome.Failed(Failure.MALFORMED_REQUEST));
     }
     assertThat(old.store.digest()).isEqualTo(digest);
+  }
+
+  @Test
+  void refusalBeforeTheVoteIsNoVerdict() {
+    assertThat(Verdict.of(new Outcome.Failed(Failure.POLICY_CHANGED))).isNull();
   }
 
   @Test
