@@ -1,4 +1,6 @@
 package io.quorate.simulation.workloads.users;
+import java.util.Set;
+import java.util.TreeSet;
 
 import static io.quorate.simulation.checks.ViolationException.check;
 import static java.util.Objects.requireNonNull;
@@ -44,6 +46,9 @@ final class AuthSubject {
   /// The revision of each group at the moment when the revocation of the client's right was
   /// answered.
   private final Map<String, Long> limits = new TreeMap<>();
+
+  /// The numbers of this client's transactions that each group had prepared at that moment.
+  private final Map<String, Set<String>> prepared = new TreeMap<>();
 
   private boolean mayBeDenied;
   private long lease;
@@ -91,10 +96,17 @@ final class AuthSubject {
   /// group's revision at that moment.
   void onForbidden(String group) {
     long newest = 0;
+    var numbers = new TreeSet<String>();
     for (var host : cluster.world.hosts()) {
       var store = cluster.machines.all(host).get(cluster.numberOf(group));
-      newest = Math.max(newest, store == null ? 0 : store.revision());
+      if (store != null) {
+        newest = Math.max(newest, store.revision());
+        store.transactions().holding().stream()
+            .filter(held -> session != null && held.id().session() == session.number())
+            .forEach(held -> numbers.add(String.valueOf(held.id().number())));
+      }
     }
+    prepared.put(group, numbers);
     limits.put(group, newest);
     cluster.world.coverage().record("right lost");
   }
@@ -209,15 +221,15 @@ final class AuthSubject {
     }
   }
 
-  /// Commits a transaction across two groups. Only the key that it writes in the coordinator's
-  /// group is checked, because a committed transaction still finishes in the other group after the
-  /// right is lost.
+  /// Commits a transaction across two groups. It writes its number, because a transaction that a
+  /// group has prepared may still finish there after the right is lost.
   private void commit() {
     if (session != null) {
       var request = CommitRequest.newBuilder();
-      request.addPartsBuilder().setGroup(HOME).addWritesBuilder().setRequestPut(put("/decided"));
-      request.addPartsBuilder().setGroup("b").addWritesBuilder().setRequestPut(put("/finished"));
       commits++;
+      var put = put("/committed").setValue(ByteString.copyFromUtf8(String.valueOf(commits)));
+      request.addPartsBuilder().setGroup(HOME).addWritesBuilder().setRequestPut(put);
+      request.addPartsBuilder().setGroup("b").addWritesBuilder().setRequestPut(put);
       var sequence = SessionId.Sequence.of(session, commits, Math.max(0, commits - 100));
       call(
           "quorate.v1.Transactions/Commit",
@@ -241,11 +253,13 @@ final class AuthSubject {
   /// @param content all keys at the end, by group
   void verify(Map<String, RangeResponse> content) {
     var checked =
-        Stream.of("/put", "/leased", "/decided").map(suffix -> key(name, suffix)).toList();
+        Stream.of("/put", "/leased", "/committed").map(suffix -> key(name, suffix)).toList();
     limits.forEach((group, limit) -> {
       for (var kv : requireNonNull(content.get(group)).getKvsList()) {
         check(
-            !checked.contains(kv.getKey()) || kv.getModRevision() <= limit,
+            !checked.contains(kv.getKey())
+                || kv.getModRevision() <= limit
+                || requireNonNull(prepared.get(group)).contains(kv.getValue().toStringUtf8()),
             "U1",
             "%s was written in group %s at revision %s, but the right was lost at %s",
             kv.getKey().toStringUtf8(),
