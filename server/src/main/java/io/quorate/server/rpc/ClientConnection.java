@@ -6,6 +6,7 @@ import io.quorate.base.accounts.AccountTree;
 import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.Client;
 import io.quorate.server.http.HttpHandler;
+import io.quorate.server.pacing.ReadLimit;
 import io.quorate.services.rpc.Entry;
 import io.quorate.services.rpc.Rpc;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ public final class ClientConnection {
     var connection = new ClientConnection(channel, accounts, entry, loops);
     channel.attr(KEY).set(connection);
     channel.attr(HttpHandler.ADMISSION).set(connection::admit);
+    channel.pipeline().addLast(ReadLimit.whenBehind(connection::onBehind));
     connection.onNode(connection::client);
     channel.closeFuture().addListener(_ -> connection.onNode(() -> connection.client().onClosed()));
   }
@@ -129,6 +131,10 @@ public final class ClientConnection {
   /// call this method.
   public void onSent(long bytes) {
     onNode(() -> client().onSent(bytes));
+  }
+
+  private void onBehind() {
+    onNode(() -> client().onBehind());
   }
 
   /// Reports the size of an arriving request to the node loop, once the connection's loop has read

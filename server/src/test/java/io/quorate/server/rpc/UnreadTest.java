@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import static com.google.common.util.concurrent.Uninterruptibles.awaitUninterruptibly;
 import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,10 +28,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -204,12 +207,41 @@ class UnreadTest {
     awaitUntil(() -> accounts.root().children().isEmpty());
   }
 
+  /// The node cannot know whether a window update waits behind the requests.
+  @Test
+  @Tag("slow")
+  void connectionWhoseInputPilesUpIsClosedOnlyAfterThatHasEnded() throws Exception {
+    var unread = new Asked();
+    ask(2 * MEBIBYTE, unread, false);
+    unread.answered.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    var large = RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[12_000])).build();
+
+    for (int i = 0; i < 25; i++) {
+      // The requests pile up while the loops stand still.
+      var busy = new CountDownLatch(1);
+      loops.clients().group().forEach(loop -> loop.execute(() -> awaitUninterruptibly(busy)));
+      for (int j = 0; j < 4; j++) {
+        var _ = KVGrpc.newFutureStub(channel).range(large);
+      }
+      var refused = new Asked();
+      ask(2 * MEBIBYTE, refused, true);
+      Thread.sleep(300);
+      busy.countDown();
+      assertThat(refused.code()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    }
+    awaitEviction();
+  }
+
   @Test
   void connectionThatReadsNothingIsClosedWhileMemoryIsShort() throws Exception {
     var unread = new Asked();
     ask(2 * MEBIBYTE, unread, false);
     unread.answered.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
 
+    awaitEviction();
+  }
+
+  private void awaitEviction() throws Exception {
     while (loops.node().submit(accounts::evicted).get() == 0) {
       var refused = new Asked();
       ask(2 * MEBIBYTE, refused, true);

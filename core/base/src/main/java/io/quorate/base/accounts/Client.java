@@ -46,6 +46,9 @@ public final class Client {
   /// The total duration of all earlier pauses in reading the connection.
   private long pausedNanos;
 
+  /// The value of [#listeningNanos] at the last call of [#onBehind].
+  private long behindAt = Long.MIN_VALUE;
+
   private long sentBytes;
 
   /// The memory of the responses that the client has not read, and of those that are reserved.
@@ -114,6 +117,15 @@ public final class Client {
   /// whether the client reads its responses.
   long listeningNanos() {
     return (isPaused ? pausedAt : tree.ports().now()) - pausedNanos;
+  }
+
+  /// Notes that the connection's input has piled up, so that the node may not have seen all of it.
+  public void onBehind() {
+    behindAt = listeningNanos();
+  }
+
+  boolean wasBehindWithin(long nanos) {
+    return behindAt > listeningNanos() - nanos;
   }
 
   /// Counts bytes that the transport has sent, which shows that the client reads.

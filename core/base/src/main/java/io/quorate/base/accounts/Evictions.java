@@ -24,6 +24,11 @@ final class Evictions {
   /// progress while none completes.
   private static final long READING_BYTES = 1 << 20;
 
+  /// Takes the place of [#UNREAD_NANOS] while the node is behind with a connection's input. The
+  /// window updates with which an HTTP/2 client asks for more then wait behind its requests. The
+  /// time is limited, because a client could keep the node behind on purpose.
+  private static final long BEHIND_NANOS = 60 * SECOND;
+
   /// The time in which the calls of a closed connection usually end.
   private static final long RELEASE_NANOS = 2_000_000;
 
@@ -77,7 +82,17 @@ final class Evictions {
   void onShortage() {
     if (!isSweepPlanned) {
       isSweepPlanned = true;
+      long dueAt = tree.ports().now() + SECOND;
+      tree.ports().after(SECOND, () -> sweepIfAwake(dueAt));
+    }
+  }
+
+  /// A node that has stood still has sent nothing meanwhile, so its clients first get time to read.
+  private void sweepIfAwake(long dueAt) {
+    if (tree.ports().now() - dueAt > SECOND) {
       tree.ports().after(SECOND, this::sweep);
+    } else {
+      sweep();
     }
   }
 
@@ -103,8 +118,7 @@ final class Evictions {
       } else if (charge.client().sentBytes() - since.sentBytes() >= READING_BYTES) {
         unreadSince.remove(charge);
         beginWait(charge);
-      } else if (charge.client().listeningNanos() - since.listeningNanos() >= UNREAD_NANOS
-          && tree.highestSmallLevel(charge, 0) == 0) {
+      } else if (hasHadTime(charge.client(), since) && tree.highestSmallLevel(charge, 0) == 0) {
         evict(charge.account(), "it has not read its responses for 5 s, and memory is short");
       }
     }
@@ -113,6 +127,12 @@ final class Evictions {
       tree.planWake(); // an account's share also grows when other accounts disappear
       onShortage();
     }
+  }
+
+  private static boolean hasHadTime(Client client, Since since) {
+    boolean isBehind = client.wasBehindWithin(UNREAD_NANOS);
+    return client.listeningNanos() - since.listeningNanos()
+        >= (isBehind ? BEHIND_NANOS : UNREAD_NANOS);
   }
 
   /// Evicts the client that holds the most memory, in a later task. Further evictions follow until

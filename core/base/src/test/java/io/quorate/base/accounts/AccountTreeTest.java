@@ -148,6 +148,55 @@ class AccountTreeTest {
     assertThat(closed).containsExactly("reader");
   }
 
+  /// The client's window updates wait behind its requests, so the node cannot send.
+  private void runBehind(Charge reader, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      fill(reader, true);
+      reader.client().onBehind();
+      ports.run(SECOND);
+    }
+  }
+
+  @Test
+  void clientIsJudgedOnlyAfterTheNodeHasCaughtUpWithItsInput() {
+    var reader = call("a", "ann", "reader");
+    runBehind(reader, 30);
+
+    fill(reader, true);
+    ports.run(3 * SECOND);
+    assertThat(closed).isEmpty();
+
+    fill(reader, true);
+    ports.run(SECOND);
+    assertThat(closed).containsExactly("reader");
+  }
+
+  @Test
+  void clientThatKeepsTheNodeBehindAndNeverReadsIsEvictedAfterAMinute() {
+    var flood = call("a", "ann", "flood");
+    runBehind(flood, 59);
+    assertThat(closed).isEmpty();
+
+    runBehind(flood, 1);
+    assertThat(closed).containsExactly("flood");
+  }
+
+  @Test
+  void clientsGetTimeToReadAfterAPauseOfTheNode() {
+    var reader = call("a", "ann", "reader");
+    reader.addUnread(20 * MIB);
+    var frozen = call("a", "ann", "frozen");
+    frozen.addUnread(20 * MIB);
+    assertThat(frozen.hasRoom(10 * MIB)).isFalse();
+
+    ports.standStill(10 * SECOND);
+    ports.run(SECOND / 2);
+    reader.client().onSent(MIB);
+    ports.run(SECOND);
+
+    assertThat(closed).containsExactly("frozen");
+  }
+
   @Test
   void memoryBeyondTheLimitEvictsWithoutAnyOtherCall() {
     call("b", "bob", "small").add(MIB);

@@ -31,12 +31,17 @@ final class ManualPorts implements AccountTree.Ports {
     log.add(line);
   }
 
+  /// Lets time pass without running any timer, as in a pause of the process.
+  void standStill(long nanos) {
+    now += nanos;
+  }
+
   void run(long nanos) {
     long end = now + nanos;
 
     while (!timers.isEmpty() && timers.element().time <= end) {
       var next = timers.remove();
-      now = next.time;
+      now = Math.max(now, next.time);
       next.action.run();
     }
     now = end;
