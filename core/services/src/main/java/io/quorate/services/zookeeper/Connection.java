@@ -234,7 +234,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     try {
       boolean mayMix = caller.charge().hasRoom(TreeCommand.Writes.READ_BYTES);
-      var packets = inbox.takeStep(tree.rates(), mayMix ? readsBetween : 0);
+      var packets =
+          inbox.takeStep(tree.rates(), mayMix ? readsBetween : 0, served.store().featureLevel());
       if (!(packets.getFirst().operation() instanceof Operation.Other)
           && !caller.beginStep(
               new TreeStep(packets, inbox.repeated(), identities), this::endStep)) {
@@ -414,6 +415,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     writtenBytes += readsAmong(packets) > 0 ? TreeCommand.Writes.READ_BYTES : 0;
     caller.charge().add(writtenBytes);
+    if (setsWatches(packets)) {
+      watches.pause();
+    }
     var written = whenDone(done -> onWritten(packets, done));
     var admitted =
         commands.orClose(outcome -> {
@@ -445,6 +449,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         packets.stream().filter(each -> each.operation() instanceof Operation.Read).count();
   }
 
+  private static boolean setsWatches(List<Packet> packets) {
+    return packets.stream()
+        .anyMatch(each -> TreeRead.Watch.of(each.operation(), ErrorCode.OK) != null);
+  }
+
   private void onWritten(List<Packet> packets, Outcome.Done done) {
     int answered = Frames.count(done.body());
     inbox.putBack(packets.subList(answered, packets.size()));
@@ -456,8 +465,35 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     writtenBytes = 0;
     caller.endStep(done.body().length(), null);
     lastZxid = done.revision();
-    outbox.add(done.body());
+    if (setsWatches(packets)) {
+      sendAmongEvents(packets.subList(0, answered), done.body());
+    } else {
+      outbox.add(done.body());
+    }
     endStep();
+  }
+
+  /// Sends the replies to a command whose reads set watches. The events have been paused meanwhile,
+  /// because each belongs after the reply that sets its watch, and before any reply that shows its
+  /// change.
+  private void sendAmongEvents(List<Packet> requests, Bytes frames) {
+    var replies = Replies.headers(requests, frames);
+    int start = 0;
+
+    for (int i = 0; i < replies.size(); i++) {
+      var reply = replies.get(i);
+      watches.fireUpTo(reply.zxid());
+      var watch = TreeRead.Watch.of(requests.get(i).operation(), reply.error());
+      if (watch != null) {
+        watches.add(watch.path(), watch.kind());
+      }
+      if (isClosed) {
+        return;
+      }
+      outbox.add(frames.slice(start, reply.end() - start));
+      start = reply.end();
+    }
+    watches.resume();
   }
 
   private void read(List<Packet> packets) {

@@ -66,7 +66,8 @@ final class Inbox {
   /// @param rates the rate limits of the tree. A step uses only a small part of them, so that other
   ///   clients do not wait long
   /// @param readsBetween how many small reads may stand between the writes
-  List<Packet> takeStep(Rates rates, int readsBetween) throws MalformedException {
+  /// @param level the feature level of the tree
+  List<Packet> takeStep(Rates rates, int readsBetween, long level) throws MalformedException {
     long maxRequests = partOf(rates.calls(), STEP_REQUESTS);
     long maxBytes = partOf(rates.writeBytes(), STEP_BYTES);
     var step = new ArrayList<Packet>();
@@ -82,7 +83,7 @@ final class Inbox {
       if (step.isEmpty() || shareStep(step.getFirst().operation(), next.operation())) {
         length = step.size() + 1;
       } else if (!(step.getFirst().operation() instanceof Operation.Write)
-          || !TreeCommand.Writes.mayInclude(next.operation())
+          || !TreeCommand.Writes.mayInclude(next.operation(), level)
           || ++reads > readsBetween) {
         break;
       }

@@ -1,17 +1,19 @@
 package io.quorate.store.zookeeper;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.zookeeper.wire.ErrorCode;
 import io.quorate.store.zookeeper.wire.Identity;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
 import java.util.List;
 
-/// The commands of a tree, which need [io.quorate.base.FeatureLevel#TREES]. [Tree] applies them.
+/// The commands of a tree, which need [FeatureLevel#TREES]. [Tree] applies them.
 ///
 /// These commands declare no leases for the permission check, because their senders may write the
 /// whole group.
@@ -81,9 +83,10 @@ public sealed interface TreeCommand extends Action.Writing {
     }
   }
 
-  /// Consecutive writes of a connection. From [io.quorate.base.FeatureLevel#REVISION_FLOOR] on,
-  /// small reads may be included between them, so that the writes around a read need no separate
-  /// commits. The command ends before a read that would make its replies too large.
+  /// Consecutive writes of a connection. From [FeatureLevel#REVISION_FLOOR] on, small reads may be
+  /// included between them, so that the writes around a read need no separate commits. From
+  /// [FeatureLevel#READ_VERSIONS] on, they may also set watches. The command ends before a read
+  /// that would make its replies too large.
   ///
   /// @param timeMillis the wall clock of the node that proposes them
   /// @param hasSpace false if that node has found the group or a disk full
@@ -99,12 +102,11 @@ public sealed interface TreeCommand extends Action.Writing {
     /// The maximum number of data bytes that the reads within one command may return.
     public static final int READ_BYTES = 256 << 10;
 
-    /// Whether a read may be included between the writes of a command. A read that sets a watch may
-    /// not, because the node would then have to send the events of the later writes after the reply
-    /// to that read.
-    public static boolean mayInclude(Operation read) {
-      return (read instanceof Operation.GetData get && !get.watches())
-          || (read instanceof Operation.Exists exists && !exists.watches());
+    /// Whether a read may be included between the writes of a command at a feature level.
+    public static boolean mayInclude(Operation read, long level) {
+      return (read instanceof Operation.GetData || read instanceof Operation.Exists)
+          && (FeatureLevel.READ_VERSIONS.isReachedAt(level)
+              || TreeRead.Watch.of(read, ErrorCode.OK) == null);
     }
 
     static Writes read(Bytes request) throws MalformedException {
@@ -120,7 +122,8 @@ public sealed interface TreeCommand extends Action.Writing {
 
     private static Packet packet(WireReader in) throws MalformedException {
       var packet = Packet.decode(in.bytes());
-      if (!(packet.operation() instanceof Operation.Write) && !mayInclude(packet.operation())) {
+      if (!(packet.operation() instanceof Operation.Write)
+          && !mayInclude(packet.operation(), FeatureLevel.UNDERSTOOD)) {
         throw new MalformedException("not a write: " + packet.frame());
       }
       return packet;

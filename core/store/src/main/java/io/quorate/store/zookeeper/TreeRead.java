@@ -3,6 +3,7 @@ package io.quorate.store.zookeeper;
 import io.quorate.base.Bytes;
 import io.quorate.store.etcd.query.Query;
 import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.zookeeper.wire.ErrorCode;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
 import io.quorate.store.zookeeper.wire.WatchKind;
@@ -29,7 +30,23 @@ public record TreeRead(
     long maxReplyBytes)
     implements Query<TreeRead.Result> {
 
-  public record Watch(Bytes path, WatchKind kind) {}
+  public record Watch(Bytes path, WatchKind kind) {
+    /// The watch that a request sets if its reply has the given error; null if it sets none.
+    public static @Nullable Watch of(Operation request, ErrorCode error) {
+      boolean isOk = error == ErrorCode.OK;
+
+      return switch (request) {
+        case Operation.Exists exists
+            when exists.watches() && (isOk || error == ErrorCode.NO_NODE) ->
+            new Watch(exists.path(), WatchKind.DATA);
+        case Operation.GetData get when get.watches() && isOk ->
+            new Watch(get.path(), WatchKind.DATA);
+        case Operation.GetChildren get when get.watches() && isOk ->
+            new Watch(get.path(), WatchKind.CHILDREN);
+        default -> null;
+      };
+    }
+  }
 
   /// The size of the largest reply that ZooKeeper's Java client accepts by default.
   public static final int USUAL_CLIENT_BYTES = (1 << 20) - 1;

@@ -142,30 +142,25 @@ final class ZnodeReads {
     var path = single.path();
     var znode = view.find(path);
     if (znode == null) {
-      if (single instanceof Operation.Exists exists) {
+      if (single instanceof Operation.Exists) {
         TreeException.check(!ZnodePaths.hasZeroByte(path), ErrorCode.BAD_ARGUMENTS);
-        watchIf(exists.watches(), path, WatchKind.DATA);
       }
+      watchFor(single, ErrorCode.NO_NODE);
       throw new TreeException(ErrorCode.NO_NODE);
     }
     read.access()
         .require(znode, single instanceof Operation.GetAcl ? Acl.READ | Acl.ADMIN : Acl.READ);
     switch (single) {
-      case Operation.Exists exists -> {
-        znode.writeStat(out);
-        watchIf(exists.watches(), path, WatchKind.DATA);
-      }
-      case Operation.GetData get -> {
+      case Operation.Exists _ -> znode.writeStat(out);
+      case Operation.GetData _ -> {
         Jute.write(znode.content().length() < 0 ? null : view.value(path), out);
         znode.writeStat(out);
-        watchIf(get.watches(), path, WatchKind.DATA);
       }
       case Operation.GetChildren get -> {
         writeChildren(path, znode.children().pzxid());
         if (get.withStat()) {
           znode.writeStat(out);
         }
-        watchIf(get.watches(), path, WatchKind.CHILDREN);
       }
       case Operation.GetAcl _ -> {
         Acl.CODEC.write(read.access().visible(znode.acl()), out);
@@ -174,6 +169,7 @@ final class ZnodeReads {
       case Operation.CountDescendants _ ->
           out.u32((int) view.keys.count(TreeKeys.descendants(path), Keys.NEWEST));
     }
+    watchFor(single, ErrorCode.OK);
   }
 
   private void writeChildren(Bytes path, long pzxid) throws TreeException {
@@ -212,9 +208,10 @@ final class ZnodeReads {
         .toList();
   }
 
-  private void watchIf(boolean isAsked, Bytes path, WatchKind kind) {
-    if (isAsked) {
-      watch(path, kind);
+  private void watchFor(Operation request, ErrorCode error) {
+    var watch = TreeRead.Watch.of(request, error);
+    if (watch != null) {
+      watches.add(watch);
     }
   }
 
@@ -264,8 +261,9 @@ final class ZnodeReads {
     try {
       var znode = view.find(path);
       var type = missed.apply(znode);
-      watchIf(type == null, path, kind);
-      if (type != null && (znode == null || read.access().allows(znode.acl(), Acl.READ))) {
+      if (type == null) {
+        watch(path, kind);
+      } else if (znode == null || read.access().allows(znode.acl(), Acl.READ)) {
         Replies.event(NO_ZXID, type, path, out);
       }
     } catch (TreeException e) {

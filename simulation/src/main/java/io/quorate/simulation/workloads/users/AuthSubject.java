@@ -1,6 +1,4 @@
 package io.quorate.simulation.workloads.users;
-import java.util.Set;
-import java.util.TreeSet;
 
 import static io.quorate.simulation.checks.ViolationException.check;
 import static java.util.Objects.requireNonNull;
@@ -24,7 +22,9 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

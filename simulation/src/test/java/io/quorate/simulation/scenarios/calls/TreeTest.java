@@ -490,13 +490,7 @@ class TreeTest {
     }
   }
 
-  /// @return the number of commands that 50 writes and reads in turns have taken
-  private long commandsOfWritesAndReadsInTurns(int bytesRead) {
-    start();
-    var client = clientAt(follower);
-    call(client, create("/a"));
-    call(client, create("/b"));
-    call(client, set("/b", bytesRead));
+  private AtomicInteger countCommands() {
     var commands = new AtomicInteger();
     store()
         .observeCommands(
@@ -512,6 +506,18 @@ class TreeTest {
               @Override
               public void onDelete() {}
             });
+
+    return commands;
+  }
+
+  /// @return the number of commands that 50 writes and reads in turns have taken
+  private long commandsOfWritesAndReadsInTurns(int bytesRead) {
+    start();
+    var client = clientAt(follower);
+    call(client, create("/a"));
+    call(client, create("/b"));
+    call(client, set("/b", bytesRead));
+    var commands = countCommands();
     int before = client.answered();
     for (int i = 0; i < 50; i++) {
       client.send(set("/a", i));
@@ -525,6 +531,34 @@ class TreeTest {
   @Test
   void readsBetweenWritesShareTheirCommand() {
     assertThat(commandsOfWritesAndReadsInTurns(10)).isLessThan(5);
+  }
+
+  /// Half of the watches are fired by the next write of the same command.
+  @Test
+  void readsThatSetWatchesShareTheCommandOfTheWritesAroundThem() {
+    start();
+    var client = clientAt(follower);
+    var commands = countCommands();
+    int before = client.answered();
+
+    for (int i = 0; i < 20; i++) {
+      client.send(create("/w" + i));
+      client.send(watch("/w" + (i + 1)));
+      client.send(new TreeRequest.Read(OpCode.GET_DATA, "/w" + i, true));
+      client.send(new TreeRequest.Read(OpCode.GET_DATA, "/none" + i, true));
+      client.send(set("/w" + i / 2, 1));
+    }
+    scenario.until("all are answered", client::isIdle);
+    assertThat(client.answered() - before).isEqualTo(100);
+    assertThat(commands.get()).isLessThan(5);
+
+    var other = clientAt(follower);
+    for (int i = 0; i < 20; i++) {
+      call(other, set("/w" + i, 2));
+      call(other, create("/none" + i));
+    }
+    call(client, new TreeRequest.Sync());
+    call(client, list("/"));
   }
 
   @Test

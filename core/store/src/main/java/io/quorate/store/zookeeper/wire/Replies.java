@@ -27,7 +27,8 @@ public final class Replies {
   /// The result of a request.
   ///
   /// @param error for a multi that has failed, the error of the part that caused the failure
-  public record Header(long zxid, ErrorCode error) {}
+  /// @param end the position in the frames at which the reply ends
+  public record Header(long zxid, ErrorCode error, int end) {}
 
   private Replies() {}
 
@@ -35,6 +36,7 @@ public final class Replies {
   public static List<Header> headers(List<Packet> requests, Bytes frames) {
     var headers = new ArrayList<Header>(requests.size());
     var in = frames.asByteBuffer();
+    int start = in.position();
 
     while (headers.size() < requests.size()) {
       var request = requests.get(headers.size());
@@ -45,7 +47,8 @@ public final class Replies {
         long zxid = in.getLong();
         int error = in.getInt();
         boolean hasParts = request.operation() instanceof Operation.Multi && length > HEADER_BYTES;
-        headers.add(new Header(zxid, ErrorCode.of(hasParts ? errorOfParts(in, end) : error)));
+        headers.add(
+            new Header(zxid, ErrorCode.of(hasParts ? errorOfParts(in, end) : error), end - start));
       }
       in.position(end);
     }
