@@ -3,7 +3,6 @@ package io.quorate.cli;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.process.CompilerPriority;
 import io.quorate.cli.process.FirstFailure;
-import io.quorate.cli.process.HeapTrimmer;
 import io.quorate.cli.process.Logging;
 import io.quorate.cli.process.ServiceManager;
 import io.quorate.cli.process.ShutdownHook;
@@ -24,8 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,12 +112,10 @@ final class ServerCommand implements Callable<Integer> {
     } finally {
       starting.remove();
     }
-    var isStopping = new AtomicBoolean();
     var stopping =
         ShutdownHook.install(
             server::awaitTurnToStop,
             () -> {
-              isStopping.set(true);
               LOG.info("stopping");
               ServiceManager.report("STOPPING=1");
               server.stop();
@@ -131,15 +126,7 @@ final class ServerCommand implements Callable<Integer> {
     var _ = server.ready().thenRunAsync(() -> ServiceManager.report("READY=1"));
     var removed = server.removed();
     var _ = removed.thenRun(end::countDown);
-    var heap = new HeapTrimmer();
-    while (!end.await(HeapTrimmer.INTERVAL_SECONDS, TimeUnit.SECONDS)) {
-      // The heap trimmer must not run during the shutdown. The JVM may write its class archive when
-      // it ends, and crashes if a thread links a lambda at that time. The first run of the trimmer
-      // links many lambdas.
-      if (!isStopping.get()) {
-        heap.run();
-      }
-    }
+    end.await();
     if (!removed.isDone()) {
       return failure.exit();
     }

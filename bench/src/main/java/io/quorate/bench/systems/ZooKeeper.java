@@ -137,9 +137,8 @@ public final class ZooKeeper implements Ensemble {
                     ProcessHandle.current().info().command().orElse("java"),
                     "-Xms1g",
                     "-Xmx%sg".formatted(heapGigabytes),
-                    // ZooKeeper gets the same collector as Quorate, because the nodes leave no core
-                    // for a concurrent collector.
-                    "-XX:+UseSerialGC",
+                    // ZooKeeper gets the same collector as Quorate.
+                    "-XX:+UseG1GC",
                     "-XX:+UseCompactObjectHeaders",
                     "-cp",
                     System.getProperty("java.class.path"),

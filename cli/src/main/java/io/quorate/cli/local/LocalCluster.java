@@ -46,7 +46,7 @@ public final class LocalCluster extends ConnectedCluster {
     }
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:+UseSerialGC",
+        "-XX:+UseG1GC",
         "-XX:+UseCompactObjectHeaders",
         "-Xmx256m",
         "--sun-misc-unsafe-memory-access=allow",

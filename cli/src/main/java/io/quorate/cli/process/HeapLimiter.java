@@ -4,8 +4,8 @@ package io.quorate.cli.process;
 ///
 /// Some commands need a large maximum heap for rare inputs, such as an import of ZooKeeper's files.
 /// The collector would fill all of it with garbage before its first full collection, and the kernel
-/// might then kill the node or the backup that shares the memory. Unlike a node, which has the
-/// [HeapTrimmer], a command can afford frequent pauses.
+/// might then kill the node or the backup that shares the memory. Unlike a node, a command can
+/// afford frequent pauses.
 public final class HeapLimiter {
   /// The minimum amount of garbage that triggers a collection. It is larger than the young
   /// generation that the launcher gives the commands which use this class.

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the result of `mvn package -Pdist` in an environment that has only a JDK 25.
@@ -160,10 +161,10 @@ class PackageIT {
 
   @Test
   void variableOverridesTheOptionsOfANode() throws Exception {
-    var options = Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal -XX:TargetSurvivorRatio=80");
+    var options = Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal -XX:MaxHeapFreeRatio=80");
     assertThat(Cluster.run(launch(options, "server", "--version")).out())
-        .containsPattern(" SurvivorRatio += 3 ")
-        .containsPattern(" TargetSurvivorRatio += 80 ");
+        .containsPattern(" GCTimeRatio += 1 ")
+        .containsPattern(" MaxHeapFreeRatio += 80 ");
   }
 
   @Test
@@ -344,26 +345,29 @@ class PackageIT {
                 .matcher(Files.readString(log))
                 .results()
                 .map(MatchResult::group))
-        .containsExactly("-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+        .containsExactly("-XX:+ExitOnOutOfMemoryError", "-XX:+UseG1GC");
   }
 
-  @Test
-  void manyCoresGetTheParallelCollectorUnlessAnotherIsChosen() throws Exception {
-    var options = "-XX:ActiveProcessorCount=16 -Xlog:gc:stderr";
+  @ParameterizedTest
+  @CsvSource({
+    "server, -XX:ActiveProcessorCount=1, G1",
+    "dev, -Xmx256m, G1",
+    "server, -XX:+UseSerialGC, Serial",
+    "server, -XX:-UseSerialGC -XX:+UseParallelGC, Parallel",
+    "get, -XX:ActiveProcessorCount=16, Serial"
+  })
+  void onlyNodesGetG1UnlessAnotherCollectorIsChosen(String command, String options, String name)
+      throws Exception {
+    var environment = Map.of("QUORATE_JAVA_OPTS", options + " -Xlog:gc:stderr");
 
-    assertThat(serve("cores", Map.of("QUORATE_JAVA_OPTS", options)))
-        .anyMatch(line -> line.contains("Using Parallel"));
-
-    var chosen = options + " -XX:-UseSerialGC -XX:+UseG1GC";
-    var environment = Map.of("QUORATE_JAVA_OPTS", chosen);
-    assertThat(Cluster.run(launch(environment, "server", "--version")).err()).contains("Using G1");
+    assertThat(Cluster.run(launch(environment, command, "--help")).err()).contains("Using " + name);
   }
 
   @Test
   void olderJavaIsPassedOver() throws Exception {
     var environment = javaOfVersion("21.0.4", "-XX:+PrintFlagsFinal");
     assertThat(Cluster.run(launch(environment, "server", "--version")).out())
-        .containsPattern(" SurvivorRatio += 3 ");
+        .containsPattern(" GCTimeRatio += 1 ");
   }
 
   /// The archive's header names the JVM that wrote it.
