@@ -66,7 +66,7 @@ class DevConsoleIT {
           .doesNotContain("does not answer");
       page.looksRight("replacement");
       var status = Cluster.run(Cluster.quorate("status", "--endpoints=127.0.0.1:" + firstPort));
-      assertThat(status.out()).contains("lacking a replica: default");
+      assertThat(status.out()).as(status.err()).contains("lacking a replica: default");
       assertThat(status.err()).contains("One more failure stops the cluster");
 
       browser.click("#nodes button", "Start… n3");
