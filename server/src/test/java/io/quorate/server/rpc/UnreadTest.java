@@ -217,7 +217,7 @@ class UnreadTest {
     var large = RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[12_000])).build();
 
     for (int i = 0; i < 25; i++) {
-      // The requests pile up while the loops stand still.
+      // The requests pile up while the loops are blocked.
       var busy = new CountDownLatch(1);
       loops.clients().group().forEach(loop -> loop.execute(() -> awaitUninterruptibly(busy)));
       for (int j = 0; j < 4; j++) {

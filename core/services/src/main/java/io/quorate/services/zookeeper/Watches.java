@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The watches of one connection. One change gives the connection at most one event.
 ///
 /// While a worker or a command reads for the connection, its events are *paused*, because only the
-/// result tells which changes the read has seen.
+/// result shows which changes the read has seen.
 final class Watches {
   /// The estimated heap use of the watches on a path, without the path.
   private static final int PATH_OVERHEAD = 320;

@@ -88,7 +88,7 @@ final class KnownKeys implements Keys {
     return bytes <= MAX_BYTES && (revision <= 0 || version.mod() <= revision);
   }
 
-  /// Takes the values from memory, if all are there and they are small.
+  /// Takes the values from memory, provided that they are small and none is missing.
   boolean takeValues(LayeredKeys newest) {
     return bytes <= MAX_LOOP_BYTES
         && keep(
