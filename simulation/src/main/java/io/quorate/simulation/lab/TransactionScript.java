@@ -74,7 +74,7 @@ final class TransactionScript {
         .until(() -> isDecidedInBoth("vote T2") && stage.clients.isServed("A"))
         .note(
             "For T2, A accepts an early answer, and gets it after the first round. T2 is durable"
-                + " already. A read of b would wait at the lock until the write is there.")
+                + " already. A read of b would wait at the lock until the write is applied.")
         .until(() -> isDecidedInBoth("commit T2"))
         .after(40)
         .lesson(

@@ -71,7 +71,7 @@ class LostVotesTest extends LostGroups {
     assertEnded(true);
   }
 
-  /// The lost voters of the coordinator may know of a withdrawal.
+  /// The lost voters of the coordinator may have a withdrawal.
   @Test
   void recoveredCoordinatorDropsWhatNoGroupHasCommitted() {
     vote(GROUP_A, GROUP_B);
