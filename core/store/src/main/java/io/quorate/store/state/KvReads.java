@@ -234,30 +234,17 @@ public final class KvReads {
                 state -> RangePart.read(range, place, size, state), requester, refused, last));
   }
 
-  /// Answers a read-only transaction at a single revision, within this call if it reads few keys
-  /// and they are in memory.
+  /// Answers a read-only transaction at a single revision.
   public void read(Request.Txn txn, Requester requester, Consumer<Outcome> then) {
     if (!txn.isReadOnly()) {
       throw new IllegalArgumentException("a transaction that writes must be applied as a command");
     }
-    var known = deletion.get() == null ? KnownKeys.of(txn, layers.keys()) : null;
-    var knownAt = revisions.get();
-
-    if (known != null && known.takeValues(layers.keys())) {
-      then.accept(read(txn, known, knownAt));
-    } else {
-      submit(
-          state ->
-              known != null && known.readValues(state.keys())
-                  ? read(txn, known, knownAt)
-                  : read(txn, state.keys(), state.revisions()),
-          requester,
-          then);
-    }
-  }
-
-  private Outcome read(Request.Txn txn, Keys keys, Revisions at) {
-    return Transaction.read(txn, keys, at, new ResponseBudget(responseBytes));
+    submit(
+        state ->
+            Transaction.read(
+                txn, state.keys(), state.revisions(), new ResponseBudget(responseBytes)),
+        requester,
+        then);
   }
 
   /// Checks that the ranges that a transaction has read have not changed at any revision since it

@@ -121,8 +121,7 @@ public final class LayeredKeys implements Keys {
     return known != null ? known : engine.keyValue(key, version);
   }
 
-  /// The encoded `mvccpb.KeyValue` of a version; null if only the engine has it.
-  public @Nullable Bytes inMemory(Bytes key, Version version) {
+  private @Nullable Bytes inMemory(Bytes key, Version version) {
     var change = memtables.of(key, version);
     return change != null ? change.keyValue() : cache.keyValue(key, version);
   }

@@ -237,7 +237,7 @@ public class EngineKeys implements Keys {
   /// Copies a value into its buffer in the response, so that a long read holds each value only
   /// once. A value that was read straight into that buffer is not copied.
   @SuppressWarnings("ReferenceEquality") // the check is for the same array, not for equal bytes
-  public static Bytes movedTo(Bytes place, Bytes value) {
+  private static Bytes movedTo(Bytes place, Bytes value) {
     if (place.isEmpty()) {
       return value;
     }
