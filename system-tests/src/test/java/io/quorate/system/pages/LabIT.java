@@ -564,8 +564,9 @@ class LabIT {
           { const element = document.querySelector('%s');
             const {x, y, width, height} = element.getBoundingClientRect();
             element.contains(document.elementFromPoint(x + width / 2, y + height / 2)) }
-          """;
-      assertThat(browser.eval(isOnTop.formatted(selector)).getAsBoolean()).as(selector).isTrue();
+          """
+              .formatted(selector);
+      assertThat(browser.eval(isOnTop).getAsBoolean()).as(selector).isTrue();
     }
   }
 

@@ -66,9 +66,13 @@ final class Resolution {
         _ -> null,
         result -> {
           var end = result.end;
+          if (end == null) {
+            then.accept(result);
+            return;
+          }
           var unreached = new ArrayList<Integer>();
           Countdown.forAll(
-              end == null ? List.of() : ballot.groups(),
+              ballot.groups(),
               (group, done) ->
                   participants.proposeUnlessDeleted(
                       group, end.command(), () -> unreached.add(group), done),

@@ -66,12 +66,11 @@ public final class TransactionResolver {
     for (var held : List.copyOf(transactions.holding())) {
       present.add(held.id());
       var ballot = held.ballot();
-      if (!isOverdue(held.id())) {
-        continue;
-      } else if (ballot == null) {
-        resolve(held);
-      } else {
+      boolean isOverdue = isOverdue(held.id());
+      if (isOverdue && ballot != null) {
         poll(ballot);
+      } else if (isOverdue) {
+        resolve(held);
       }
     }
     var decisions = List.copyOf(transactions.decisions());

@@ -80,8 +80,8 @@ public final class LockWaits {
     return notices;
   }
 
-  /// Sets the listener that runs when a client waits for an earlier attempt of its own
-  /// transaction. The client has then given up on that attempt's driver, so the listener ends it.
+  /// Sets the listener that runs when a client waits for an earlier attempt of its own transaction.
+  /// The client has then given up on that attempt's driver, so the listener ends it.
   public void onOwnAttempt(Consumer<Ballot> listener) {
     ownAttemptListener = listener;
   }

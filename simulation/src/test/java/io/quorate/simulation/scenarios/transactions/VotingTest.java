@@ -52,7 +52,7 @@ class VotingTest extends TransactionScenario {
     long put = timeOf(put(0, "a", "other", ""));
 
     assertThat(timeOf(commitBoth(0, 1, isEarly)))
-        .isBetween(rounds * 2 * ONE_WAY, rounds * put + ONE_WAY);
+        .isBetween(2 * ONE_WAY * rounds, rounds * put + ONE_WAY);
 
     assertBoth("new");
   }

@@ -1,6 +1,7 @@
 package io.quorate.store.etcd.commit;
 
 import static io.quorate.store.StoreHarness.putOf;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RequestOp;
@@ -63,7 +64,7 @@ class SurvivingDecisionsTest {
 
   /// @return the participant's keys afterwards
   private List<String> finish(Map<Integer, Transactions> all) throws Exception {
-    for (var ending : SurvivingDecisions.endings(all).get(PARTICIPANT)) {
+    for (var ending : requireNonNull(SurvivingDecisions.endings(all).get(PARTICIPANT))) {
       participant.entry(List.of(ending.command().encode()));
     }
     assertThat(participant.store.transactions().isIdle()).isTrue();

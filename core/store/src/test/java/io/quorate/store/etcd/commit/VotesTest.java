@@ -2,6 +2,7 @@ package io.quorate.store.etcd.commit;
 
 import static io.quorate.store.StoreHarness.deleteOf;
 import static io.quorate.store.StoreHarness.putOf;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RequestOp;
@@ -85,7 +86,7 @@ class VotesTest {
   }
 
   private Verdict verdict(Command command) {
-    return Verdict.of(apply(command));
+    return requireNonNull(Verdict.of(apply(command)));
   }
 
   private static Command poll(Attempt attempt) {
@@ -344,6 +345,6 @@ class VotesTest {
   }
 
   private static boolean commitsInFirst(Map<Integer, Transactions> all) {
-    return SurvivingDecisions.endings(all).get(FIRST).getFirst().commits();
+    return requireNonNull(SurvivingDecisions.endings(all).get(FIRST)).getFirst().commits();
   }
 }
