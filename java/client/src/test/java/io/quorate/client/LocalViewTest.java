@@ -9,6 +9,8 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.TxnResponse;
 import io.quorate.api.WatchGrpc;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
@@ -35,6 +37,12 @@ class LocalViewTest {
         answer.onNext(state);
         answer.onCompleted();
       }
+    }
+
+    @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
+      answer.onNext(TxnResponse.newBuilder().setHeader(state.getHeader()).build());
+      answer.onCompleted();
     }
   }
 
