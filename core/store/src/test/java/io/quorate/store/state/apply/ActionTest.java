@@ -40,11 +40,11 @@ class ActionTest {
   void releasedTypesKeepTheirChecks() {
     assertThat(numbersOf(type -> type.is(Action.Writing.class)))
         .containsExactly(1, 2, 3, 6, 9, 36, 37, 38, 39, 40, 43);
-    assertThat(numbersOf(type -> type.is(Action.OfPart.class))).containsExactly(21, 22);
+    assertThat(numbersOf(type -> type.is(Action.OfPart.class))).containsExactly(21, 22, 55);
     assertThat(numbersOf(type -> !type.mayComeFromClients()))
         .containsExactly(
             7, 9, 13, 16, 17, 18, 23, 24, 27, 31, 33, 34, 35, 40, 41, 44, 45, 46, 47, 48, 50, 52,
-            53, 54);
+            53, 54, 56, 57, 58);
   }
 
   /// A further direct subtype of `Action` would silently be exempt from the pause of writes during
