@@ -104,8 +104,7 @@ final class TransactionScript {
         .until(() -> isDecided(STOCK_NUMBER, "poll T1"))
         .note(
             "After two seconds, the new leader of “default” polls the groups. A group votes only"
-                + " once, so “stock” repeats its no. If it had not voted yet, the poll would have"
-                + " made that a no too.")
+                + " once, so “stock” repeats its no.")
         .until(() -> clients.answerTo("B").equals(MISSING))
         .note(
             "Now “default” aborts T1, and frees the key. Both readers find nothing: T1 has changed"
@@ -129,9 +128,8 @@ final class TransactionScript {
         .until(() -> clients.answerTo("B").equals(WRITTEN) && clients.answerTo("C").equals(WRITTEN))
         .after(20)
         .lesson(
-            "The votes in the logs are the decision, and any node can count them. One no aborted"
-                + " T1. The crash only delayed the commit of T2. Neither transaction was left half"
-                + " done.");
+            "Any node can count the votes in the logs. One no aborted T1, and the crash only delayed"
+                + " T2. Neither transaction was left half done.");
   }
 
   private boolean isDecidedInBoth(String entry) {
