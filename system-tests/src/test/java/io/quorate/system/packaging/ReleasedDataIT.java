@@ -613,6 +613,7 @@ class ReleasedDataIT {
         .satisfiesExactly(
             line -> assertThat(line).startsWith("client.ClusterLoad$Row: components ["),
             line -> assertThat(line).startsWith("client.ClusterLoad$Row: new("),
+            line -> assertThat(line).isEqualTo("client.Groups: void deleteByForce(String)"),
             line -> assertThat(line).startsWith("spring.QuorateProperties: components ["),
             line -> assertThat(line).startsWith("spring.QuorateProperties: new("));
   }
