@@ -128,8 +128,8 @@ final class TransactionScript {
         .until(() -> clients.answerTo("B").equals(WRITTEN) && clients.answerTo("C").equals(WRITTEN))
         .after(20)
         .lesson(
-            "Any node can count the votes in the logs. One no aborted T1, and the crash only delayed"
-                + " T2. Neither transaction was left half done.");
+            "Any node can count the votes in the logs. One no aborted T1, and the crash only"
+                + " delayed T2. Neither transaction was left half done.");
   }
 
   private boolean isDecidedInBoth(String entry) {

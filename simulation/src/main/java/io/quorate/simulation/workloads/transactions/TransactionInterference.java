@@ -9,6 +9,7 @@ import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
+import io.quorate.api.quorate.ReadVersionRequest;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.workloads.clients.ClientNetwork;
@@ -30,6 +31,8 @@ final class TransactionInterference implements ClientNetwork.Tap {
   /// The commits of which this class has sent a copy. Their client believes that it has made only
   /// one attempt.
   private final Set<SessionId.Sequence> copied = new LinkedHashSet<>();
+
+  private long firstVersionRequestAt = Long.MAX_VALUE;
 
   TransactionInterference(World world, Caller caller, Draw draw) {
     this.world = world;
@@ -67,8 +70,18 @@ final class TransactionInterference implements ClientNetwork.Tap {
               CompactionRequest.newBuilder()
                   .setRevision(metadata.consistency().minRevision())
                   .build());
+      case ReadVersionRequest _ ->
+          firstVersionRequestAt = Math.min(firstVersionRequestAt, world.timeline().now());
       default -> {}
     }
+  }
+
+  /// Returns when the client first asked for a read version since the last call of this method;
+  /// `Long.MAX_VALUE` if it has not.
+  long takeFirstVersionRequest() {
+    long time = firstVersionRequestAt;
+    firstVersionRequestAt = Long.MAX_VALUE;
+    return time;
   }
 
   /// Replaces the error "session not found" by a broken connection, if this class has sent a

@@ -148,9 +148,11 @@ public final class TransactionWorkload implements Workload {
 
   private final class Program {
     private final SimulatedClient client = SimulatedClient.of(world, caller, draw.split());
+    private final TransactionInterference interference =
+        new TransactionInterference(world, caller, draw.split());
 
     Program() {
-      client.network().tap(new TransactionInterference(world, caller, draw.split()));
+      client.network().tap(interference);
     }
 
     void next() {
@@ -173,6 +175,7 @@ public final class TransactionWorkload implements Workload {
       } else if (draw.chance(0.06)) {
         readAtVersion().whenEnded(this::next);
       } else {
+        interference.takeFirstVersionRequest();
         var view = someView();
         var retries = new TransactionRetries(view, client.nanos());
         // A program with `begin()` makes its first attempt with a new buffer.
@@ -202,7 +205,9 @@ public final class TransactionWorkload implements Workload {
           client.pause(draw.below(4 * SECOND));
         }
       }
-      var attempt = new TransactionAttempt(client, view, buffer, history.begin(now()));
+      // An attempt at a read version has begun with the request for that version.
+      long begun = Math.min(now(), interference.takeFirstVersionRequest());
+      var attempt = new TransactionAttempt(client, view, buffer, history.begin(begun));
       var result = body.run(attempt).then(done -> attempt.commit(world));
       result
           .ended()
